@@ -10,7 +10,7 @@ SHELL := /bin/bash
 demo: program
 	. scripts/env.sh
 	echo "[3/3] running the demo (under a minute)" >&2
-	"$$CARECORD_CACHE/bin/carecord" demo $(ARGS)
+	"$$CARECORD_CACHE/bin/carecord" demo --home-channels $(ARGS)
 
 ## portal: start the web portal on three synthetic patients, and print a sign-in link for each role; ARGS="--dir DIR" chooses its directory
 portal: program

@@ -36,7 +36,7 @@ forget_other_checkouts() {
 cargo() { forget_other_checkouts && MALLOC_CONF=thp:always,metadata_thp:always command cargo "$@"; }
 
 # What a recorded run is good for (decision 22), asked in the project's root: this compiler and these dependencies.
-record_is_for() { rustc -V && cargo tree --locked -p carecord --features jemalloc --edges normal --prefix none | cut -d ' ' -f 1,2 | LC_ALL=C sort -u | sha256sum; }
+record_is_for() { rustc -V && cargo tree --locked -p carecord --features jemalloc,s3 --edges normal --prefix none | cut -d ' ' -f 1,2 | LC_ALL=C sort -u | sha256sum; }
 
 # The commit that `carecord --version` tells; nothing outside a checkout.
 revision() { git describe --always --dirty --exclude '*' 2>/dev/null || true; }

@@ -13,7 +13,7 @@ work=$CARECORD_CACHE/profiling
 rm -rf "$work/counts" "$work/network"
 CARGO_TARGET_DIR=$work/target \
   RUSTFLAGS="-Cprofile-generate=$work/counts -Cllvm-args=-no-pgo-warn-mismatch" \
-  cargo build --profile dist --locked --target "$host" -p carecord --features jemalloc
+  cargo build --profile dist --locked --target "$host" -p carecord --features jemalloc,s3
 carecord=$work/target/$host/dist/carecord
 
 # What networks do all day. The counts of a process are written when it ends.

@@ -15,7 +15,7 @@ if [ -f "$record" ]; then
   [ -f "$profile" ] || { gzip -dc "$record" > "$profile.part" && mv "$profile.part" "$profile"; }
   export RUSTFLAGS="${RUSTFLAGS:-} -Cprofile-use=$profile -Cllvm-args=-no-pgo-warn-mismatch"
 fi
-CARECORD_REVISION=$(revision) cargo build --profile dist --locked --target "$host" -p carecord --features jemalloc
+CARECORD_REVISION=$(revision) cargo build --profile dist --locked --target "$host" -p carecord --features jemalloc,s3
 mkdir -p "$CARECORD_CACHE/dist"
 ln -f "$CARGO_TARGET_DIR/$host/dist/carecord" "$CARECORD_CACHE/dist/carecord"
 scripts/profile-fits.sh "$CARECORD_CACHE/dist/carecord" >&2 || echo "warning: the program is slower than it could be" >&2

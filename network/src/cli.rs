@@ -12,6 +12,7 @@ mod chaincode;
 mod channel;
 mod circle;
 mod configtx;
+mod consortium;
 mod debug;
 mod demo;
 mod explain;
@@ -73,6 +74,9 @@ enum Command {
     /// Create, bootstrap, join, start, stop and inspect a network.
     #[command(subcommand)]
     Network(network::Network),
+    /// Set up and change a production network from one file, and check a host.
+    #[command(subcommand)]
+    Consortium(consortium::Consortium),
     /// Run a peer or an orderer, or restart nodes one at a time.
     #[command(subcommand)]
     Node(node::Node),
@@ -125,7 +129,7 @@ enum Command {
     /// Manage circles: bilateral claims channels of one insurer and one hospital.
     #[command(subcommand)]
     Circle(circle::Circle),
-    /// Manage home channels, which keep a hospital's care from the other members (preview).
+    /// Manage home channels, which keep a hospital's care from the other members.
     #[command(subcommand)]
     Home(home::Home),
     /// Manage remote patient monitoring: devices, rules and alerts.
@@ -188,7 +192,7 @@ pub fn main() -> ExitCode {
         let _ = command.print_help();
         return ExitCode::SUCCESS;
     }
-    let matches = command.try_get_matches_from_mut(std::env::args_os());
+    let matches = command.try_get_matches_from_mut(crate::consortium::sources::command_line());
     let host = matches.as_ref().ok().and_then(host::Host::of);
     let permitted = matches.as_ref().map_or(Ok(()), crate::ownership::check);
     let arguments = match matches.and_then(|matches| Arguments::from_arg_matches(&matches)) {
@@ -311,6 +315,7 @@ fn dispatch(command: Command, output: Output) -> Outcome<()> {
         Command::Demo(command) => in_runtime(command.run(output)),
         Command::Network(command) => in_runtime(command.run(output)),
         Command::Channel(command) => in_runtime(command.run(output)),
+        Command::Consortium(command) => command.run(output),
         Command::Peer(command) => in_runtime(command.run(output)),
         Command::Org(command) => in_runtime(command.run(output)),
         Command::Orderer(command) => in_runtime(command.run(output)),

@@ -11,6 +11,7 @@ mod generator;
 mod job;
 pub(crate) mod portal;
 mod report;
+mod search;
 
 pub use bundle::{Patient, load, load_all, split};
 pub use generator::generate;

@@ -25,7 +25,7 @@ pub use draft::{draft, remarks};
 pub(crate) use draft::{edited_first_block, further_orderers, of_members};
 pub use join::{Joining, join};
 pub(crate) use join::{place, start_on};
-pub(crate) use member::Orderer;
 pub use member::{Member, check_host};
+pub(crate) use member::{Orderer, is_loopback};
 pub(crate) use wait::caught_up;
 pub use wait::wait;

@@ -11,7 +11,7 @@ mod export;
 mod relist;
 mod status;
 
-pub(crate) use add::{Addition, add};
+pub(crate) use add::{Addition, add, catch_up};
 pub(crate) use anchors::remove;
 pub(crate) use custodian::{create_first_key, require_shared_key};
 pub(crate) use export::Export;
@@ -31,7 +31,7 @@ pub(crate) fn is_original(file: &NetworkFile) -> bool {
 }
 
 /// The peer of this host.
-fn own_peer(file: &NetworkFile) -> Outcome<&NodeEntry> {
+pub(crate) fn own_peer(file: &NetworkFile) -> Outcome<&NodeEntry> {
     file.nodes_of("peer").next().filter(|_| file.is_host()).ok_or_else(|| {
         Failure::new(Code::OtherForm, "this directory is not a host with a peer of its own")
             .hint("run this on one of your organisation's hosts. In a single-directory network, the topology lists the peers")

@@ -79,7 +79,7 @@ fn other_witnesses(hospital: &str) -> Failure {
 }
 
 /// Keeps the directory's other commands and peers from changing home channels until the result is dropped.
-async fn lock(session: &Session) -> Outcome<File> {
+pub(crate) async fn lock(session: &Session) -> Outcome<File> {
     let path = session.dir().genesis("homes").with_extension("lock");
     let file = File::create(&path).map_err(|error| Failure::file(&path, &error))?;
     loop {

@@ -20,6 +20,7 @@ pub mod cli;
 pub mod configtx;
 pub mod configuring;
 mod connection_profile;
+mod consortium;
 pub mod demo;
 pub mod founding;
 mod further_host;

@@ -7,11 +7,8 @@ mod revocation;
 mod shared;
 mod tls;
 
-use std::fs::OpenOptions;
 use std::net::SocketAddr;
-use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -128,22 +125,8 @@ impl Home {
         bringup::check_free("the portal", &listen.to_string(), || {
             format!("or change `listen` in {}", self.config_file().display())
         })?;
-        let said_before = std::fs::read_to_string(&log).map_or(0, |said| said.len());
-        let (mut child, deadline) =
-            (self.spawn().map_err(|it| Failure::file(&log, &it))?, Instant::now() + PATIENCE);
-        while !self.runs() {
-            if child.try_wait().is_ok_and(|it| it.is_some()) || Instant::now() > deadline {
-                // A restored portal may still be catching up, and commands must be able to stop it.
-                Process::running(child.id()).map(|it| it.write(&self.pid_file())).transpose()?;
-                let said = std::fs::read_to_string(&log).unwrap_or_default();
-                let failure = Failure::read(said.get(said_before..).unwrap_or_default());
-                return Err(failure.unwrap_or_else(|| {
-                    Failure::new(Code::NodeStopped, "the portal is not listening").at(log.display())
-                }));
-            }
-            std::thread::sleep(POLL);
-        }
-        Ok(())
+        let arguments = ["portal", "run", &self.organisation];
+        crate::services::start(&self.dir, &arguments, &log, &self.pid_file())
     }
 
     /// Whether its process runs. A portal writes its pid file once it listens, or waits as a standby.
@@ -251,21 +234,6 @@ impl Home {
         supervisor::record(&self.pid_file());
         supervisor::notify_ready();
         Ok(())
-    }
-
-    fn spawn(&self) -> std::io::Result<std::process::Child> {
-        std::fs::create_dir_all(self.log_file().with_file_name(""))?;
-        let log = OpenOptions::new().create(true).append(true).open(self.log_file())?;
-        Command::new(std::env::current_exe()?)
-            .args(["portal", "run", &self.organisation, "--dir"])
-            .arg(self.dir.root())
-            .env_remove(supervisor::NOTIFY_SOCKET)
-            .env_remove(supervisor::SUPERVISED)
-            .stdin(Stdio::null())
-            .stdout(log.try_clone()?)
-            .stderr(log)
-            .process_group(0)
-            .spawn()
     }
 
     fn process(&self) -> Option<Process> {

@@ -28,7 +28,7 @@ mod person;
 mod replaced;
 mod revoked;
 mod schedule;
-mod settings;
+pub(crate) mod settings;
 mod taken;
 #[cfg(test)]
 mod tests;

@@ -4,6 +4,7 @@
 //! discovery. `network status` reads the same files.
 
 pub(crate) mod expiry;
+mod start;
 mod status;
 
 use std::net::{SocketAddr, TcpListener};
@@ -18,6 +19,7 @@ use crate::error::{Failure, Outcome};
 use crate::state::{NetworkDir, replace_file};
 use crate::{bringup, metrics_token, version};
 
+pub(crate) use start::start;
 pub(crate) use status::{ServiceStatus, status};
 
 const PORTAL: &str = "portal";
@@ -73,7 +75,7 @@ impl Service {
         self.target_file().with_extension("pid")
     }
 
-    fn target_file(&self) -> PathBuf {
+    pub(crate) fn target_file(&self) -> PathBuf {
         directory(self.dir.root(), &self.organisation).join(format!("{}.json", self.name))
     }
 

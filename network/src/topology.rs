@@ -24,6 +24,12 @@ use crate::error::{Failure, Outcome};
 
 /// The demonstration network: three orderers, two hospitals, an insurer, a research institute.
 pub const DEMO: &str = include_str!("../topologies/demo.toml");
+/// The same with a home channel for each hospital. The insurer holds neither.
+pub const DEMO_WITH_HOMES: &str = concat!(
+    include_str!("../topologies/demo.toml"),
+    "\n[[channels.homes]]\nhospital = 'HospitalA'\nwitnesses = ['HospitalB', 'Research']\n",
+    "\n[[channels.homes]]\nhospital = 'HospitalB'\nwitnesses = ['HospitalA', 'Research']\n",
+);
 /// The bench network: three orderers, two organisations, both must endorse.
 pub const BENCH: &str = include_str!("../topologies/bench.toml");
 /// The network with the names, ports and paths of fabric-samples/test-network.
@@ -53,7 +59,7 @@ impl Topology {
         let (name, text) = match path {
             None => (DEMO_NAME.to_owned(), DEMO.to_owned()),
             Some(path) => {
-                let text = std::fs::read_to_string(path).map_err(|error| {
+                let text = crate::state::read_utf8(path).map_err(|error| {
                     Failure::new(Code::TopologyUnreadable, error.to_string().to_lowercase())
                         .at(path.display())
                         .hint("name an existing file, or give `--demo` for the demo network")

@@ -12,6 +12,9 @@ use super::sources;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
+/// A manifest has an entry for each stored record.
+const MANIFEST_BYTES_MAX: u64 = 16 << 30;
+
 /// The file of the manifest.
 pub(super) const MANIFEST: &str = "manifest.json";
 const SCHEMA: &str = "carecord.backup-manifest/v1";
@@ -100,11 +103,13 @@ impl Manifest {
     /// Reads the manifest of the backup in `folder`; whether the files fit is [`verify`]'s question.
     pub fn read(folder: &Path) -> Outcome<Self> {
         let path = folder.join(MANIFEST);
-        let text = std::fs::read(&path).map_err(|error| match error.kind() {
-            std::io::ErrorKind::NotFound => {
-                damaged(folder, "manifest.json is missing, so this is not a complete backup")
+        let text = crate::state::read_at_most(&path, MANIFEST_BYTES_MAX).map_err(|error| {
+            match error.kind() {
+                std::io::ErrorKind::NotFound => {
+                    damaged(folder, "manifest.json is missing, so this is not a complete backup")
+                }
+                _ => Failure::file(&path, &error),
             }
-            _ => Failure::file(&path, &error),
         })?;
         let manifest: Self =
             serde_json::from_slice(&text).map_err(|error| damaged(&path, error))?;

@@ -13,7 +13,7 @@ use crate::session::Session;
 use crate::state::{NetworkDir, read_text, remove_if_present, replace_file};
 use crate::vault_check::Check;
 
-const INTERVAL_MIN_S: i64 = 10;
+pub(crate) const INTERVAL_MIN_S: i64 = 10;
 
 /// The content of `backup.toml`.
 #[derive(Serialize, Deserialize)]
@@ -21,8 +21,8 @@ const INTERVAL_MIN_S: i64 = 10;
 pub(crate) struct Settings {
     /// Tells this schedule's backups from those of other hosts in the same place.
     id: String,
-    to: PathBuf,
-    passphrase_file: PathBuf,
+    pub(crate) to: PathBuf,
+    pub(crate) passphrase_file: PathBuf,
     pub(crate) every: String,
     pub(crate) keep: usize,
 }

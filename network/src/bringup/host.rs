@@ -125,7 +125,7 @@ pub(crate) fn begin(dir: &NetworkDir) -> Outcome<File> {
     if !path.exists() {
         init::refuse_old_folder(dir)?;
     }
-    let made = std::fs::DirBuilder::new().recursive(true).mode(0o750).create(dir.root());
+    let made = std::fs::DirBuilder::new().recursive(true).mode(0o700).create(dir.root());
     made.map_err(|error| Failure::file(dir.root(), &error))?;
     let mark = File::create(&path).and_then(|mark| mark.lock().map(|()| mark));
     let mark = mark.map_err(|error| Failure::file(&path, &error))?;

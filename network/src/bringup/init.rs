@@ -23,6 +23,7 @@ pub fn init(
     refuse_old_folder(dir)?;
     let addresses = ports::choose(topology, &Settings::parse(text).ca_ports())?;
     let existed = dir.root().exists();
+    crate::state::private_dir(dir.root())?;
     let made = make(dir, topology, text, &addresses, output);
     if made.is_err() {
         // Half a network is of no use, and would stand in the way of the next try.
@@ -31,7 +32,7 @@ pub fn init(
     made
 }
 
-/// Creates the demo network, unless `dir` has a network. If it is killed, the next call starts over.
+/// Creates the demo network with home channels, unless `dir` has a network. If it is killed, the next call starts over.
 pub(crate) fn init_demo(dir: &NetworkDir, output: Output) -> Outcome<()> {
     let (root, marker) = (dir.root(), dir.root().join(UNFINISHED_DEMO));
     let failed = |error: std::io::Error| Failure::file(root, &error);
@@ -40,13 +41,15 @@ pub(crate) fn init_demo(dir: &NetworkDir, output: Output) -> Outcome<()> {
     if !dir.has_network() {
         if !marker.exists() {
             refuse_old_folder(dir)?;
+            crate::state::private_dir(root)?;
             std::fs::write(&marker, "").map_err(failed)?;
         } else if dir.organizations().exists() {
             // No node has started yet, and all other files are overwritten.
             std::fs::remove_dir_all(dir.organizations()).map_err(failed)?;
         }
-        let (topology, text) = Topology::load(None)?;
-        make(dir, &topology, &text, &ports::choose(&topology, &[])?, output)?;
+        // Home channels are declared in the text, and created once the nodes run.
+        let (topology, text) = (Topology::load(None)?.0, crate::topology::DEMO_WITH_HOMES);
+        make(dir, &topology, text, &ports::choose(&topology, &[])?, output)?;
     }
     if marker.exists() { std::fs::remove_file(&marker).map_err(failed) } else { Ok(()) }
 }

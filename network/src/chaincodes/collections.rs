@@ -45,7 +45,7 @@ fn one() -> i32 {
 
 /// Reads the collections of a file.
 pub fn collections(path: &Path) -> Outcome<CollectionConfigPackage> {
-    let json = std::fs::read(path).map_err(|error| Failure::file(path, &error))?;
+    let json = crate::state::read_file(path)?;
     parse(&json).map_err(|failure| failure.at(path.display()))
 }
 

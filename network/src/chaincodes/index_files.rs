@@ -56,7 +56,7 @@ fn check_names(files: &Files) -> Outcome<()> {
 fn add(files: &mut Files, path: &Path, name: &str) -> Outcome<()> {
     let failed = |error: std::io::Error| Failure::file(path, &error);
     if !path.is_dir() {
-        files.insert(name.to_owned(), std::fs::read(path).map_err(failed)?);
+        files.insert(name.to_owned(), crate::state::read_file(path)?);
         return Ok(());
     }
     for entry in std::fs::read_dir(path).map_err(failed)? {

@@ -70,7 +70,7 @@ impl Package {
 
     /// Reads a package's file; peers check what it holds.
     pub fn read(path: &Path) -> Outcome<Self> {
-        let bytes = std::fs::read(path).map_err(|error| Failure::file(path, &error))?;
+        let bytes = crate::state::read_file(path)?;
         Ok(Self { bytes })
     }
 

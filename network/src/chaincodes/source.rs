@@ -70,7 +70,7 @@ impl Source {
         let (mut files, mut indexes) = (Vec::new(), index_files::Files::new());
         for (name, stamp) in &self.files {
             let path = self.root.join(name);
-            let bytes = fs::read(&path).map_err(|error| Failure::file(&path, &error))?;
+            let bytes = crate::state::read_file(&path)?;
             if name.starts_with("META-INF/statedb/") && name.ends_with(".json") {
                 indexes.insert(name.clone(), bytes.clone());
             }

@@ -1,6 +1,6 @@
 //! `carecord configtx`: what Fabric's `configtxlator` does.
 
-use std::io::{Read, Write};
+use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use carecord_proto::common::Config;
@@ -94,14 +94,11 @@ pub(super) fn json(path: &Path, bytes: &[u8]) -> Outcome<serde_json::Value> {
 }
 
 fn read(path: &Path) -> Outcome<Vec<u8>> {
-    let mut bytes = Vec::new();
-    let read = if path == Path::new(STANDARD) {
-        std::io::stdin().lock().read_to_end(&mut bytes)
-    } else {
-        std::fs::File::open(path).and_then(|mut file| file.read_to_end(&mut bytes))
-    };
-    read.map_err(|error| Failure::file(path, &error))?;
-    Ok(bytes)
+    if path != Path::new(STANDARD) {
+        return crate::state::read_file(path);
+    }
+    crate::state::read_stream(std::io::stdin(), crate::state::INPUT_BYTES_MAX)
+        .map_err(|error| Failure::file(path, &error))
 }
 
 /// Writes a file whole or not at all.

@@ -15,7 +15,7 @@ use crate::output::Output;
 use crate::process::Process;
 use crate::session::Session;
 use crate::state::NetworkDir;
-use crate::topology::{DEMO, Topology};
+use crate::topology::{DEMO, DEMO_WITH_HOMES, Topology};
 use crate::{bringup, state};
 
 const PATIENTS_MAX: usize = 10_000;
@@ -39,6 +39,9 @@ pub(super) struct Demo {
     /// Topology file for a new network. Default: the demo network.
     #[arg(long, env = "CARECORD_TOPOLOGY", value_name = "FILE")]
     topology: Option<PathBuf>,
+    /// Give each hospital of a new demo network a home channel. This is the default without --dir and --keep.
+    #[arg(long)]
+    home_channels: bool,
     /// Leave the network running, and keep its directory.
     #[arg(long)]
     keep: bool,
@@ -57,6 +60,11 @@ impl Demo {
         let dir = NetworkDir::new(&root)?;
         let ours = !is_running(&dir);
         let work = async {
+            // Released scripts expect the care of a kept network on its main channel.
+            let is_kept = self.keep || self.dir.is_some();
+            if self.topology.is_none() && (self.home_channels || !is_kept) {
+                bringup::init_demo(&dir, output)?;
+            }
             if ours {
                 bring_up(&dir, self.topology.as_deref(), Duration::from_secs(self.timeout), output)
                     .await?;
@@ -164,7 +172,8 @@ pub(super) async fn bring_up(
 /// Whether the directory holds a network that was created from the built-in demo topology.
 pub(super) fn is_demo_network(dir: &NetworkDir) -> bool {
     dir.read().is_ok_and(|file| !file.is_host())
-        && state::read_text(&dir.topology()).is_ok_and(|text| text == DEMO)
+        && state::read_text(&dir.topology())
+            .is_ok_and(|text| [DEMO, DEMO_WITH_HOMES].contains(&text.as_str()))
 }
 
 /// This program as it was called, for a command that can be pasted. `make demo` does not put it on the PATH.

@@ -6,7 +6,7 @@ use clap::Command;
 
 /// Every command that is shown, in the order in which a newcomer meets them.
 const GROUPS: [(&str, &[&str]); 5] = [
-    ("Start", &["demo", "network", "portal"]),
+    ("Start", &["demo", "consortium", "network", "portal"]),
     (
         "Operate",
         &[

@@ -188,7 +188,7 @@ fn verify(paths: &[PathBuf], config: &Path, block: Option<&Path>, output: Output
 }
 
 fn read<M: Message + Default>(path: &Path) -> Outcome<M> {
-    let bytes = std::fs::read(path).map_err(|error| Failure::file(path, &error))?;
+    let bytes = crate::state::read_file(path)?;
     M::decode(bytes.as_slice())
         .map_err(|error| Failure::new(Code::Receipt, error).at(path.display()))
 }

@@ -54,7 +54,9 @@ impl SyncService {
 
 impl Monitor {
     fn serve(&self, service: &Service) -> Outcome<()> {
-        if Process::of_file(&service.pid_file()).is_some() {
+        if Process::of_file(&service.pid_file())
+            .is_some_and(|it| Some(it) != Process::running(std::process::id()))
+        {
             let cause = "another synchronisation with this name is running";
             return Err(Failure::new(Code::SyncTaken, cause).at(&service.name));
         }

@@ -57,7 +57,7 @@ struct SignatureFile {
 impl Proposal {
     /// Reads an update's file.
     pub fn read(path: &Path) -> Outcome<Self> {
-        let bytes = std::fs::read(path).map_err(|error| Failure::file(path, &error))?;
+        let bytes = crate::state::read_file(path)?;
         let wrong = |reason: String| Failure::new(Code::ConfigFile, reason).at(path.display());
         if let Ok(file) = serde_json::from_slice::<UpdateFile>(&bytes) {
             if file.schema != UPDATE {
@@ -132,7 +132,7 @@ impl Proposal {
 
     /// Takes the signatures in a file: one of ours, or an envelope of Fabric's tools with the same update.
     pub fn add_signatures(&mut self, path: &Path) -> Outcome<()> {
-        let bytes = std::fs::read(path).map_err(|error| Failure::file(path, &error))?;
+        let bytes = crate::state::read_file(path)?;
         let wrong = |reason: &str| Failure::new(Code::ConfigFile, reason).at(path.display());
         let other = || {
             wrong("the signature belongs to a different update")

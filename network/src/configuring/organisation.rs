@@ -98,6 +98,20 @@ pub fn dismiss(root: &mut ConfigGroup, name: &str) -> Outcome<()> {
         .hint(format!("members are {}", known.join(", "))))
 }
 
+/// The same. Among hosts, the member's orderer leaves with it.
+pub(crate) fn dismiss_with_orderer(
+    root: &mut ConfigGroup,
+    file: &NetworkFile,
+    channel: &str,
+    name: &str,
+) -> Outcome<()> {
+    let mut orderers =
+        file.channel(Some(channel))?.orderers.iter().filter_map(|it| file.node(it).ok());
+    let orderer = orderers.find(|node| file.is_host() && node.organisation == name);
+    dismiss(root, name)?;
+    orderer.map_or(Ok(()), |node| super::consenters::remove(root, file, node))
+}
+
 /// Names another port for the anchor peer of an organisation that is reached at `from`.
 pub(crate) fn readdress(
     root: &mut ConfigGroup,

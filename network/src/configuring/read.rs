@@ -236,7 +236,7 @@ async fn newest_at_peers(session: &Session, channel: &ChannelEntry) -> Option<Bl
 /// The first block as the network's folder has it.
 pub fn genesis(channel: &ChannelEntry) -> Outcome<Block> {
     let path = &channel.genesis_file;
-    let bytes = std::fs::read(path).map_err(|error| Failure::file(path, &error))?;
+    let bytes = crate::state::read_file(path)?;
     Block::decode(bytes.as_slice()).map_err(|error| {
         Failure::new(Code::Genesis, format!("not a block: {error}")).at(path.display())
     })

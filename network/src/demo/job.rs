@@ -1,5 +1,6 @@
 //! The steps of the main job, top to bottom.
 
+use std::collections::BTreeSet;
 use std::future::Future;
 use std::time::Instant;
 
@@ -16,6 +17,7 @@ use super::agreement::agree;
 use super::bundle::Patient;
 use super::cast::{Cast, Reader, enrol_patients};
 use super::report::{Report, StepResult, counted};
+use super::search::found_in_ledger;
 use crate::chain;
 use crate::clock::now_unix_s;
 use crate::error::Outcome;
@@ -86,6 +88,7 @@ pub async fn run(
     job.settle().await?;
     job.audit(&charts, cast.strangers.len() + 1).await;
     job.home_agreement().await?;
+    job.privacy(&cast, &charts).await?;
     let (nodes, agrees) = job.agreement().await?;
 
     let ok = agrees && job.steps.iter().all(StepResult::is_ok);
@@ -298,6 +301,51 @@ impl Job<'_> {
             let outcome = if is_equal { Ok(()) } else { Err("the chains differ".to_owned()) };
             let name = format!("home channel equal at {}", home.organisations.join(", "));
             self.note(name, 1, begun, [outcome]);
+        }
+        Ok(())
+    }
+
+    /// Searches the blocks of each member that holds no home channel. The same search must find every id at the hospitals.
+    async fn privacy(&mut self, cast: &Cast, charts: &[Chart]) -> Outcome<()> {
+        let (session, channel, file) = (self.session, self.channel, self.session.file());
+        let has_home = |name: &String| {
+            file.organisation(name)
+                .is_ok_and(|it| file.channel(Some(&home::name(channel, &it.msp_id))).is_ok())
+        };
+        if !cast.homes.iter().all(has_home) {
+            return Ok(());
+        }
+        let ids =
+            charts.iter().flat_map(|it| it.records.iter().chain(it.grant.iter().map(|it| &it.id)));
+        let (ids, mut at_home) = (BTreeSet::from_iter(ids.map(Id::as_str)), BTreeSet::new());
+        for hospital in &cast.homes {
+            at_home.extend(found_in_ledger(session, hospital, &ids).await?);
+        }
+        let members = &file.channel(Some(channel))?.organisations;
+        let is_bystander =
+            |name: &&String| homes(session, channel).all(|it| !it.organisations.contains(name));
+        for member in members.iter().filter(is_bystander) {
+            let (step, begun) = (self.output.step("privacy"), Instant::now());
+            let found = found_in_ledger(session, member, &ids).await?;
+            let outcomes = ids.iter().map(|id| match (found.contains(id), at_home.contains(id)) {
+                (false, true) => Ok(()),
+                (true, _) => Err(format!("its blocks name {id}")),
+                (_, false) => Err(format!("the search does not find {id} at the hospitals either")),
+            });
+            let ok = self.note(
+                format!("records and consents absent from {member}'s ledger"),
+                ids.len(),
+                begun,
+                outcomes,
+            );
+            step.end(
+                ok,
+                &format!(
+                    "{member}'s ledger names {} of the {} records and consents",
+                    found.len(),
+                    ids.len()
+                ),
+            );
         }
         Ok(())
     }

@@ -85,7 +85,7 @@ pub fn check_host(host: &str, on_one_machine: bool) -> Outcome<()> {
     }
 }
 
-pub(super) fn is_loopback(host: &str) -> bool {
+pub(crate) fn is_loopback(host: &str) -> bool {
     let name = host.to_ascii_lowercase();
     name == "localhost"
         || name.ends_with(".localhost")

@@ -101,7 +101,7 @@ impl Addition {
 }
 
 /// Fails with what is still missing. The peer is announced only when its ledgers are current.
-async fn catch_up(dir: &NetworkDir, place: &Place) -> Outcome<()> {
+pub(crate) async fn catch_up(dir: &NetworkDir, place: &Place) -> Outcome<()> {
     let (session, address) = (Session::open(dir.root())?, place.peer_address());
     let file = session.file();
     for channel in &file.channels {

@@ -43,23 +43,32 @@ pub(crate) struct Export {
 impl Export {
     /// Writes this host's export to `out`, and returns its words.
     pub(crate) async fn write(session: &Session, out: &Path) -> Outcome<String> {
-        let export = Self::of(session).await?;
-        let plain = serde_json::to_vec(&export).map_err(|it| Failure::new(Code::File, it))?;
         let words = Words::random().map_err(|error| Failure::new(Code::Seal, error))?.to_text();
-        let sealed = sealed::seal(&Zeroizing::new(plain), &words)?;
+        let sealed = Self::seal(session, &words).await?;
         paper::write(out, SCHEMA, &File { sealed: paper::encoded(&sealed) })?;
         Ok(words.to_string())
+    }
+
+    /// This host's export, encrypted under `words`.
+    pub(crate) async fn seal(session: &Session, words: &str) -> Outcome<Vec<u8>> {
+        let export = Self::of(session).await?;
+        let plain = serde_json::to_vec(&export).map_err(|it| Failure::new(Code::File, it))?;
+        sealed::seal(&Zeroizing::new(plain), words)
     }
 
     /// Decrypts an export with the words that `heard` returns.
     pub(crate) fn read(path: &Path, heard: impl FnOnce() -> Outcome<String>) -> Outcome<Self> {
         let sealed = paper::decoded(path, &paper::read::<File>(path, SCHEMA)?.sealed)?;
-        let opened =
-            sealed::open(&sealed, &words::typed(&heard()?)?.join(" ")).ok_or_else(|| {
-                Failure::new(Code::Words, "these words do not decrypt this file")
-                    .at(path.display())
-                    .hint("use the words that `carecord peer export` printed for it")
-            })?;
+        Self::open(path, &sealed, &words::typed(&heard()?)?.join(" "))
+    }
+
+    /// Decrypts what [`Self::seal`] returned. Failures name `path` as its source.
+    pub(crate) fn open(path: &Path, sealed: &[u8], words: &str) -> Outcome<Self> {
+        let opened = sealed::open(sealed, words).ok_or_else(|| {
+            Failure::new(Code::Words, "these words do not decrypt this file")
+                .at(path.display())
+                .hint("use the words that `carecord peer export` printed for it")
+        })?;
         let export: Self =
             serde_json::from_slice(&opened).map_err(|error| paper::unreadable(path, error))?;
         let mut parts = export.files.keys().flat_map(|it| it.components());

@@ -117,7 +117,8 @@ impl Agreement<'_> {
         chain::settle(self.main.session, self.main.name).await
     }
 
-    async fn advance(&self) -> Outcome<()> {
+    /// Takes the next step of what was agreed, and fails with what is still awaited.
+    pub(crate) async fn advance(&self) -> Outcome<()> {
         let main = self.main;
         if main.session.file().is_host() {
             let _lock = lock(main.session).await?;

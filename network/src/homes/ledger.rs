@@ -44,13 +44,13 @@ impl<'a> Main<'a> {
         file.reader(&peer.ok_or_else(none)?.organisation)
     }
 
-    pub(super) async fn current(self) -> Outcome<Current> {
+    pub(crate) async fn current(self) -> Outcome<Current> {
         let entry = self.session.file().channel(Some(self.name))?;
         Box::pin(configuring::current(self.session, entry, self.reader()?)).await
     }
 
     /// All home channels, open or not.
-    pub(super) async fn homes(self) -> Outcome<Vec<Home>> {
+    pub(crate) async fn homes(self) -> Outcome<Vec<Home>> {
         let contract = people::contract(self.session, self.reader()?, self.name)?;
         send(&contract, calls::homes::list_all()).await
     }
@@ -82,7 +82,7 @@ impl<'a> Main<'a> {
     }
 
     /// Calls as an organisation's registrar.
-    pub(super) async fn call<T: DeserializeOwned>(
+    pub(crate) async fn call<T: DeserializeOwned>(
         self,
         organisation: &str,
         call: Call<T>,
@@ -91,13 +91,13 @@ impl<'a> Main<'a> {
         send(&people::contract(self.session, registrar, self.name)?, call).await
     }
 
-    pub(super) fn msp_id(self, name: &str) -> Outcome<MspId> {
+    pub(crate) fn msp_id(self, name: &str) -> Outcome<MspId> {
         MspId::new(self.session.file().organisation(name)?.msp_id.clone())
             .ok_or_else(|| Failure::new(Code::Argument, "the MSP id is not valid").at(name))
     }
 
     /// An organisation that has left may be known only by its MSP id.
-    pub(super) fn name_of(self, msp_id: &MspId) -> String {
+    pub(crate) fn name_of(self, msp_id: &MspId) -> String {
         self.session.file().name_of(msp_id.as_str()).unwrap_or(msp_id.as_str()).to_owned()
     }
 

@@ -197,7 +197,7 @@ impl NodeConfig {
 
     /// Reads the file; a mistake is shown with its line.
     pub fn load(path: &Path) -> Outcome<Self> {
-        let text = std::fs::read_to_string(path).map_err(|error| match error.kind() {
+        let text = crate::state::read_utf8(path).map_err(|error| match error.kind() {
             std::io::ErrorKind::NotFound => {
                 Failure::new(Code::NodeConfig, "the configuration file does not exist")
                     .at(path.display())

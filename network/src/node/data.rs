@@ -3,12 +3,25 @@
 use std::path::{Path, PathBuf};
 
 use carecord_blocks::record_log::{self, Check};
+use carecord_msp::keystore::pkcs11;
+use rustix::fs::Mode;
 
 use super::config::NodeConfig;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::snapshots::LEDGERS;
-use crate::state::NodeEntry;
+use crate::state::{NodeEntry, private_dir};
+
+/// Closes the node's data to other users, and says where rejected PINs are noted.
+pub(super) fn prepare(config: &NodeConfig, config_file: &Path) -> Outcome<()> {
+    let file = std::path::absolute(config_file).map_err(|it| Failure::file(config_file, &it))?;
+    let network = file.ancestors().nth(3).filter(|it| it.join("network.json").exists());
+    pkcs11::remember_rejections_in(network.or_else(|| file.parent()).unwrap_or(&config.data_dir));
+    // What the node creates from now on is private too.
+    rustix::process::umask(Mode::RWXG | Mode::RWXO);
+    let data = config.cas.iter().map(|it| &it.data_dir).chain([&config.data_dir]);
+    data.filter(|it| it.is_dir()).try_for_each(|it| private_dir(it))
+}
 
 /// The directory that has one subdirectory for each of a peer's or an orderer's channels.
 pub(crate) fn channels_dir(node: &NodeEntry, data: &Path) -> PathBuf {

@@ -85,7 +85,7 @@ impl TlsConfig {
 }
 
 fn genesis_block(path: &Path) -> Outcome<Block> {
-    let bytes = std::fs::read(path).map_err(|error| Failure::file(path, &error))?;
+    let bytes = crate::state::read_file(path)?;
     Block::decode(bytes.as_slice()).map_err(|error| {
         Failure::new(Code::Genesis, format!("not a block: {error}")).at(path.display())
     })

@@ -152,7 +152,7 @@ fn check_lists(folder: &Path) -> Outcome<()> {
     let mut files = Vec::new();
     list(folder, &mut files);
     for path in files {
-        let text = std::fs::read(&path).map_err(|error| Failure::file(&path, &error))?;
+        let text = crate::state::read_file(&path)?;
         if !pem::parse_many(&text).is_ok_and(|blocks| !blocks.is_empty()) {
             return Err(refused(&path, "there is no revocation list in this file".to_owned()));
         }

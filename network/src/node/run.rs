@@ -60,6 +60,7 @@ pub fn run_with(
     built_in: impl FnOnce() -> Vec<Arc<dyn Chaincode>>,
 ) -> Outcome<()> {
     let config = NodeConfig::load(path)?;
+    super::data::prepare(&config, path)?;
     let observed = Observed::new(&config, path)?;
     super::started::begin(&config, path);
     let config = if kind == Kind::Orderer { lost::forget(config)? } else { config };

@@ -22,7 +22,9 @@ pub(super) fn add_folder(terms: &mut Terms, folder: &Path) -> Outcome<usize> {
         Folder::read(folder).map_err(|error| Failure::file(folder, &error))?;
     for other in left_out.iter().filter(|other| is_named_fhir(Path::new(&other.file))) {
         let path = folder.join(&other.file);
-        let bytes = std::fs::read(&path).map_err(|error| Failure::file(&path, &error))?;
+        let bytes =
+            crate::state::read_at_most(&path, carecord_sdk::fhir::read::FILE_BYTES_MAX as u64)
+                .map_err(|error| Failure::file(&path, &error))?;
         let json = serde_json::from_slice(&bytes);
         let unread = |_| Failure::new(Code::Argument, &other.reason).at(path.display());
         add_bundle(terms, &json.map_err(unread)?);

@@ -41,7 +41,7 @@ impl Settings {
 
     /// The defaults for a host directory, which has no topology file.
     pub(crate) fn read(path: &Path) -> Self {
-        Self::parse(&std::fs::read_to_string(path).unwrap_or_default())
+        Self::parse(&crate::state::read_utf8(path).unwrap_or_default())
     }
 
     /// The ports that are fixed for CAs.

@@ -81,7 +81,9 @@ fn somebody_new_gets_a_certificate_and_is_registered() {
 fn the_demonstration_ends_with_equal_chains() {
     let root = tempfile::tempdir().unwrap();
     let dir = root.path().join("net");
-    let report = json(&["demo", "--dir", text(&dir), "--patients", "2", "--seed", "5"]);
+    let report =
+        json(&["demo", "--dir", text(&dir), "--patients", "2", "--seed", "5", "--home-channels"]);
+    assert!(report.to_string().contains("absent from Insurer's ledger"), "{report}");
     assert_eq!((&report["ok"], &report["patients"]), (&true.into(), &2.into()), "{report}");
     let peers: Vec<_> = report["nodes"]
         .as_array()

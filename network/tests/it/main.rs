@@ -11,6 +11,7 @@ mod circles;
 mod claims;
 mod command_line;
 mod consents;
+mod consortium;
 mod dangers;
 mod discover_cli;
 mod followed;

@@ -12,6 +12,8 @@ mod incoming;
 #[cfg(feature = "s3")]
 mod objects;
 mod stored;
+#[cfg(feature = "s3")]
+mod versions;
 
 use std::path::Path;
 use std::sync::Arc;
@@ -50,9 +52,8 @@ impl Contents {
     ) -> Result<Self, Error> {
         let failed = |error: &dyn std::fmt::Display| Error::Address(error.to_string());
         let address = url::Url::parse(address).map_err(|error| failed(&error))?;
-        let opened = objects::store_at(&address, options);
-        let (store, folder) = opened.map_err(|error| failed(&error))?;
-        Ok(Self::of(store, folder))
+        let bucket = objects::bucket_at(&address, options).map_err(|error| failed(&error))?;
+        Ok(Self { files: Arc::new(objects::Objects::new(bucket)) })
     }
 
     /// None: this program was built without object stores.
@@ -64,7 +65,7 @@ impl Contents {
     /// Those in a folder of an object store. Its requests run on the runtime in which this is called.
     #[cfg(feature = "s3")]
     pub fn of(store: Arc<dyn object_store::ObjectStore>, folder: object_store::path::Path) -> Self {
-        Self { files: Arc::new(objects::Objects::new(store, folder)) }
+        Self { files: Arc::new(objects::Objects::new(bucket::Bucket::new(store, folder, None))) }
     }
 
     /// Fails with [`Error::Versions`] if they would outlive their removal where they lie. Waits for an object store: not for the

@@ -120,7 +120,7 @@ pub enum Error {
     },
     /// The object store keeps old versions of what is removed or replaced.
     #[error(
-        "CR-VLT-062 the bucket keeps versions, so nothing could be erased; suspend its versions"
+        "CR-VLT-062 the bucket does not let the vault list and delete versions, so nothing could be erased"
     )]
     Versions,
     /// The store of wraps failed; nothing was confirmed.

@@ -31,8 +31,18 @@ use switch::Switch;
 pub(super) use writers::Writers;
 
 /// All there are; each is called `ledger.NAME.example`.
-pub(super) const HOSTS: [&str; 7] =
-    ["hospital-a", "hospital-b", "insurer", "research", "clinic", "laptop", SECOND_HOST];
+pub(super) const HOSTS: [&str; 10] = [
+    "hospital-a",
+    "hospital-b",
+    "insurer",
+    "research",
+    "clinic",
+    "laptop",
+    SECOND_HOST,
+    "hospital-b2",
+    "hospital-c",
+    "hospital-c2",
+];
 /// Of hospital A. It stays empty unless a check adds a peer there.
 pub(super) const SECOND_HOST: &str = "hospital-a2";
 const PATIENCE: Duration = Duration::from_secs(90);
@@ -101,6 +111,25 @@ impl Lab {
     /// What the line of a host does from now on.
     pub(super) fn set(&self, name: &str, line: Line) {
         self.switch.set(switch::port_of(name), line);
+    }
+
+    /// Makes the hosts resolve one host's name to an address of the check, and returns that address. `None` ends this.
+    pub(super) async fn divert(&self, name: Option<&str>) -> Outcome<std::net::Ipv4Addr> {
+        let (address, path) = (switch::own_address(0), self.root.join("names"));
+        for (port, host) in HOSTS.iter().enumerate().skip(1) {
+            self.run(
+                host,
+                &format!("ip route replace {address} via {}", switch::own_address(port)),
+            )
+            .await?;
+        }
+        let diverted = name.map(switch::port_of);
+        let names =
+            switch::names(
+                |port| if Some(port) == diverted { address } else { switch::address(port) },
+            );
+        // The hosts have mounted this very file, so it must not be replaced.
+        std::fs::write(&path, names).map(|()| address).map_err(|it| Failure::file(&path, &it))
     }
 
     pub(super) fn disk(&self, name: &str) -> PathBuf {

@@ -109,7 +109,7 @@ impl Revoke {
         let Some(path) = &self.crl else {
             return renewal::revoke(session, users).await.map(Source::People);
         };
-        let text = std::fs::read(path).map_err(|error| Failure::file(path, &error))?;
+        let text = crate::state::read_file(path)?;
         Ok(Source::File(text.into()))
     }
 }

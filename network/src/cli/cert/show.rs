@@ -23,7 +23,7 @@ pub(in crate::cli) struct Show {
 
 impl Show {
     pub(super) fn run(self, output: Output) -> Outcome<()> {
-        let text = std::fs::read(&self.file).map_err(|error| Failure::file(&self.file, &error))?;
+        let text = crate::state::read_file(&self.file)?;
         let found = Certificate::of_pem(&text);
         if found.is_empty() {
             return Err(Failure::new(Code::Certificate, "there is no certificate in this file")

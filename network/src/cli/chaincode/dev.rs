@@ -126,7 +126,8 @@ impl Dev {
     }
 
     fn watched(&self) -> Watched {
-        let collections = self.collections.as_ref().and_then(|path| std::fs::read(path).ok());
+        let collections =
+            self.collections.as_ref().and_then(|path| crate::state::read_file(path).ok());
         (Source::scan(&self.source).ok(), collections)
     }
 }

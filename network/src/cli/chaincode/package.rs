@@ -7,7 +7,7 @@ use serde_json::json;
 
 use crate::chaincodes::{self, Content, Package, Source};
 use crate::cli::target::Folder;
-use crate::error::{Failure, Outcome};
+use crate::error::Outcome;
 use crate::output::{Output, table};
 use crate::session::Session;
 use crate::state::replace_file;
@@ -54,9 +54,7 @@ impl Make {
     pub(super) fn run(self, output: Output) -> Outcome<()> {
         let content = match (self.service, self.name) {
             (Some(address), _) => {
-                let read = |path: &PathBuf| {
-                    std::fs::read_to_string(path).map_err(|error| Failure::file(path, &error))
-                };
+                let read = |path: &PathBuf| crate::state::read_text(path);
                 Content::Service { address, root: self.tls_root.as_ref().map(read).transpose()? }
             }
             (None, name) => Content::BuiltIn(name.unwrap_or_default()),

@@ -28,6 +28,7 @@ impl Down {
             self.nodes.iter().map(|name| file.own_node(name)).collect::<Outcome<Vec<_>>>()?;
         if named.is_empty() {
             crate::portals::stop(&dir)?;
+            crate::consortium::sources::stop_all(&dir)?;
         }
         let stopped =
             if named.is_empty() { bringup::stop(&file)? } else { bringup::stop_nodes(&named)? };

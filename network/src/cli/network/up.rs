@@ -233,6 +233,7 @@ async fn stay(dir: &NetworkDir, file: &NetworkFile, output: Output) -> Outcome<(
     wait_for_interrupt().await?;
     let step = output.step("stop");
     portals::stop(dir)?;
+    crate::consortium::sources::stop_all(dir)?;
     let stopped = bringup::stop(file)?;
     step.done(&format!("{stopped} nodes"));
     Ok(())
@@ -283,8 +284,9 @@ fn refuse_second_start(dir: &NetworkDir, file: &NetworkFile) -> Outcome<()> {
         .hint("`carecord network status` shows it, `carecord network down` stops it"))
 }
 
-/// Starts the portals; answers the addresses of those that serve. The network is up without them.
+/// Starts the synchronisations and the portals; answers the addresses of the portals that serve. The network is up without them.
 fn with_portals(dir: &NetworkDir, output: Output) -> Vec<String> {
+    crate::consortium::sources::start_all(dir, output);
     let started = |home: &Home| match home.start().and_then(|()| home.config()) {
         Ok(config) => Some(config.url()),
         Err(failure) => {

@@ -60,7 +60,7 @@ impl Invite {
         if Card::is_meant(path)? {
             return self.by_card(output).await;
         }
-        let bytes = std::fs::read(path).map_err(|error| Failure::file(path, &error))?;
+        let bytes = crate::state::read_file(path)?;
         let definition = organisation::from_json(&json(path, &bytes)?)
             .map_err(|failure| failure.at(path.display()))?;
         let stem = path.file_stem().map(|stem| stem.to_string_lossy().into_owned());
@@ -143,13 +143,8 @@ async fn dismiss(
 ) -> Outcome<()> {
     let session = reader.open()?;
     let current = reader.current(&session).await?;
-    let file = session.file();
-    let mut orderers =
-        file.channel(Some(&current.channel))?.orderers.iter().filter_map(|it| file.node(it).ok());
-    let orderer = orderers.find(|node| file.is_host() && node.organisation == name);
     let update = configuring::edited(&current, |root| {
-        organisation::dismiss(root, name)?;
-        orderer.map_or(Ok(()), |node| configuring::consenters::remove(root, file, node))
+        organisation::dismiss_with_orderer(root, session.file(), &current.channel, name)
     })?;
     let (channel, title) = (current.channel.clone(), format!("{name} {what}"));
     proposed(&current, &Proposal { channel, title, update, signatures: Vec::new() }, out, output)

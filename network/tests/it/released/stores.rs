@@ -140,6 +140,12 @@ fn the_hosts_of_145e6ad_start_and_the_patient_opens_her_record() {
     assert_eq!(ids.len(), 1);
     at("HospitalA", &format!("record open {} --out record --as alice", ids[0]));
     assert!(!std::fs::read(hosts.0.path("record")).unwrap().is_empty());
+
+    let described = at("HospitalA", "consortium describe");
+    std::fs::write(hosts.0.path("consortium.toml"), described["text"].as_str().unwrap()).unwrap();
+    for host in HOSTS {
+        assert_eq!(at(host, "consortium apply consortium.toml")["steps_taken"], 0);
+    }
 }
 
 /// The directories of several hosts; their nodes are stopped when it is dropped.

@@ -1,38 +1,35 @@
-//! One folder of an object store, and what can be relied on there.
-//!
-//! Stores differ in two things, which are tried out with a file of the vault's own: whether "denied" means that there is no such
-//! file, as S3 says it to whoever may not list a bucket, and whether what is removed is gone, which it is not in a bucket with
-//! versions.
+//! One folder of an object store. A file counts as removed only when the store lists no version of it.
 
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use carecord_proto::outside::{Class, OutsideFailure};
 use object_store::path::Path;
-use object_store::{GetOptions, GetResult, ObjectStore, ObjectStoreExt};
+use object_store::{GetOptions, GetResult, ObjectMeta, ObjectStore, ObjectStoreExt};
+use parking_lot::Mutex;
 use tokio::runtime::Handle;
 
+use super::versions::Versions;
 use crate::Error;
 use crate::limits::OBJECT_PATIENCE;
 
-/// The file that is written, read and removed to find out. No content has such a name.
+/// The file with which the vault tests that it can write and erase. No content has such a name.
 const TRIAL: &str = "trial";
-/// The version of what was written while a bucket had none, or no more.
+/// How long a successful test counts.
+const TRIAL_INTERVAL: Duration = Duration::from_secs(10);
+/// The version of an object that was written without versioning.
 const NO_VERSION: &str = "null";
-
-/// Versions of files in a bucket.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Versions {
-    /// There are none.
-    Never,
-    /// There are old ones; new ones are not made.
-    Suspended,
-}
+/// How often one removal lists and deletes versions. Each pass deletes a page of them.
+const PASSES_MAX: usize = 10;
 
 /// A folder of an object store; its requests run on one runtime, and are waited for beside its threads.
 pub(super) struct Bucket {
     pub(super) store: Arc<dyn ObjectStore>,
     folder: Path,
+    /// Only S3 has these requests.
+    versions: Option<Versions>,
+    last_trial: Mutex<Option<Instant>>,
     pub(super) runtime: Handle,
 }
 
@@ -46,8 +43,12 @@ pub(super) fn failed(name: &str) -> impl FnOnce(object_store::Error) -> Error + 
 // === impl Bucket ===
 
 impl Bucket {
-    pub(super) fn new(store: Arc<dyn ObjectStore>, folder: Path) -> Self {
-        Self { store, folder, runtime: Handle::current() }
+    pub(super) fn new(
+        store: Arc<dyn ObjectStore>,
+        folder: Path,
+        versions: Option<Versions>,
+    ) -> Self {
+        Self { store, folder, versions, last_trial: Mutex::default(), runtime: Handle::current() }
     }
 
     pub(super) fn path(&self, name: &str) -> Path {
@@ -69,57 +70,75 @@ impl Bucket {
         self.runtime.block_on(answer).map_err(silent)
     }
 
-    pub(super) fn put(&self, name: &str, bytes: Bytes) -> Result<Option<String>, Error> {
+    pub(super) fn put(&self, name: &str, bytes: Bytes) -> Result<(), Error> {
         let path = self.path(name);
         let put = self.wait(name, OBJECT_PATIENCE, self.store.put(&path, bytes.into()))?;
-        Ok(put.map_err(failed(name))?.version)
+        put.map(drop).map_err(failed(name))
     }
 
     /// Asks for a file, or for what the store knows of it.
     pub(super) fn get(&self, name: &str, options: GetOptions) -> Result<GetResult, Error> {
         let path = self.path(name);
         let got = self.wait(name, OBJECT_PATIENCE, self.store.get_opts(&path, options))?;
-        match got {
-            Err(object_store::Error::PermissionDenied { .. }) if name != TRIAL => {
-                // Who may read what is there, and is denied this, is told that there is none.
-                self.put(TRIAL, Bytes::new())?;
-                self.get(TRIAL, GetOptions::default())?;
-                Err(Error::NoContent)
-            }
-            got => got.map_err(failed(name)),
+        got.map_err(failed(name))
+    }
+
+    /// Only a 404 means that there is no such file. A 403 is a failure.
+    pub(super) fn head(&self, name: &str) -> Result<Option<ObjectMeta>, Error> {
+        match self.get(name, GetOptions { head: true, ..GetOptions::default() }) {
+            Err(Error::NoContent) => Ok(None),
+            found => Ok(Some(found?.meta)),
         }
     }
 
-    /// Removes a file; one that is not there is removed already.
+    /// Removes a file with all its versions; one that is not there is removed already.
     pub(super) fn remove(&self, name: &str) -> Result<(), Error> {
-        let versions = self.check()?;
-        let head = GetOptions { head: true, ..GetOptions::default() };
-        match self.get(name, head) {
-            Err(Error::NoContent) => Ok(()),
-            // Written while the bucket made versions: this one would stay.
-            Ok(found) if versions == Versions::Suspended && is_version(&found.meta.version) => {
-                Err(Error::Versions)
+        for _ in 0..PASSES_MAX {
+            if self.delete_versions(name)? > 0 {
+                continue;
             }
-            Ok(_) => self.delete(name),
-            Err(error) => Err(error),
+            match self.head(name)?.map(|it| it.version) {
+                None => return Ok(()),
+                // Without the requests for versions, a DELETE would only hide this one.
+                Some(Some(id)) if id != NO_VERSION && self.versions.is_none() => break,
+                Some(_) => self.delete(name)?,
+            }
         }
+        Err(Error::Versions)
     }
 
     /// [`Error::Versions`] if the store keeps what is removed.
-    pub(super) fn check(&self) -> Result<Versions, Error> {
-        let version = self.put(TRIAL, Bytes::new())?;
-        if !is_version(&version) {
-            let never = version.is_none();
-            return Ok(if never { Versions::Never } else { Versions::Suspended });
+    pub(super) fn check(&self) -> Result<(), Error> {
+        let mut last = self.last_trial.try_lock_for(OBJECT_PATIENCE).ok_or(Error::Busy)?;
+        if last.is_none_or(|it| it.elapsed() > TRIAL_INTERVAL) {
+            // In this order, a store that refuses deletions does not collect trial files.
+            self.remove(TRIAL)?;
+            self.put(TRIAL, Bytes::new())?;
+            self.remove(TRIAL)?;
+            *last = Some(Instant::now());
         }
-        // Some stores number whatever they take, and keep nothing.
-        self.delete(TRIAL)?;
-        let (path, options) = (self.path(TRIAL), GetOptions { version, ..GetOptions::default() });
-        match self.wait(TRIAL, OBJECT_PATIENCE, self.store.get_opts(&path, options))? {
-            Ok(_) | Err(object_store::Error::PermissionDenied { .. }) => Err(Error::Versions),
-            Err(object_store::Error::NotFound { .. }) => Ok(Versions::Never),
-            Err(error) => Err(failed(TRIAL)(error)),
+        Ok(())
+    }
+
+    /// Returns how many versions the store has listed.
+    fn delete_versions(&self, name: &str) -> Result<usize, Error> {
+        let Some(versions) = &self.versions else { return Ok(0) };
+        let path = self.path(name);
+        let refused = |failure: OutsideFailure| {
+            if failure.class != Class::Permanent {
+                return Error::Objects {
+                    what: name.to_owned(),
+                    source: std::io::Error::other(failure),
+                };
+            }
+            tracing::warn!(%failure, "the object store refuses to list or delete versions");
+            Error::Versions
+        };
+        let ids = self.wait(name, OBJECT_PATIENCE, versions.of(&path))?.map_err(refused)?;
+        for id in &ids {
+            self.wait(name, OBJECT_PATIENCE, versions.delete(&path, id))?.map_err(refused)?;
         }
+        Ok(ids.len())
     }
 
     fn delete(&self, name: &str) -> Result<(), Error> {
@@ -130,8 +149,4 @@ impl Bucket {
             done => done,
         }
     }
-}
-
-fn is_version(version: &Option<String>) -> bool {
-    version.as_ref().is_some_and(|version| version != NO_VERSION)
 }

@@ -7,10 +7,10 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use object_store::aws::AmazonS3Builder;
+use object_store::aws::{AmazonS3Builder, AmazonS3ConfigKey};
 use object_store::buffered::BufWriter;
-use object_store::path::Path;
-use object_store::{ClientOptions, GetOptions, ObjectStore, ObjectStoreScheme};
+use object_store::client::{HttpConnector, ReqwestConnector};
+use object_store::{ClientOptions, ObjectStoreScheme};
 use tokio::io::AsyncWriteExt;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use url::Url;
@@ -18,6 +18,7 @@ use url::Url;
 use super::bucket::{Bucket, failed};
 use super::download::Download;
 use super::files::{Draft, Files, Source};
+use super::versions::Versions;
 use crate::Error;
 use crate::limits::{OBJECT_BUFFERS_KIB, OBJECT_PART_BYTES, OBJECT_PART_PATIENCE};
 
@@ -37,40 +38,43 @@ struct Upload {
 }
 
 /// The store at an address, and the folder in it.
-pub(super) fn store_at(
+pub(super) fn bucket_at(
     address: &Url,
     options: impl IntoIterator<Item = (String, String)>,
-) -> object_store::Result<(Arc<dyn ObjectStore>, Path)> {
+) -> object_store::Result<Bucket> {
     let (scheme, folder) = ObjectStoreScheme::parse(address)?;
     if scheme != ObjectStoreScheme::AmazonS3 {
         let (store, folder) = object_store::parse_url_opts(address, options)?;
-        return Ok((store.into(), folder));
+        return Ok(Bucket::new(store.into(), folder, None));
     }
     // A request may last as long as its bytes need; it is here that silence ends one.
-    let unhurried = ClientOptions::new().with_timeout_disabled();
-    let builder = AmazonS3Builder::new().with_url(address.as_str()).with_client_options(unhurried);
-    let builder = options.into_iter().fold(builder, |builder, (name, value)| {
+    let mut client = ClientOptions::new().with_timeout_disabled();
+    let mut builder = AmazonS3Builder::new().with_url(address.as_str());
+    for (name, value) in options {
         match name.to_ascii_lowercase().parse() {
-            Ok(name) => builder.with_config(name, value),
-            Err(_) => builder,
+            Ok(AmazonS3ConfigKey::Client(name)) => client = client.with_config(name, value),
+            Ok(name) => builder = builder.with_config(name, value),
+            Err(_) => {}
         }
-    });
-    Ok((Arc::new(builder.build()?), folder))
+    }
+    let store = builder.with_client_options(client.clone()).build()?;
+    let versions =
+        Versions { signer: store.clone(), client: ReqwestConnector::default().connect(&client)? };
+    Ok(Bucket::new(Arc::new(store), folder, Some(versions)))
 }
 
 // === impl Objects ===
 
 impl Objects {
-    /// Files under `folder` of a store. Requests run on the runtime in which this is called.
-    pub(super) fn new(store: Arc<dyn ObjectStore>, folder: Path) -> Self {
+    pub(super) fn new(bucket: Bucket) -> Self {
         let buffers = Arc::new(Semaphore::new(OBJECT_BUFFERS_KIB as usize));
-        Self { bucket: Arc::new(Bucket::new(store, folder)), buffers }
+        Self { bucket: Arc::new(bucket), buffers }
     }
 }
 
 impl Files for Objects {
     fn check(&self) -> Result<(), Error> {
-        self.bucket.check().map(drop)
+        self.bucket.check()
     }
 
     fn create(&self, name: &str, size: u64) -> Result<Box<dyn Draft>, Error> {
@@ -90,7 +94,7 @@ impl Files for Objects {
     }
 
     fn put(&self, name: &str, bytes: &[u8]) -> Result<(), Error> {
-        self.bucket.put(name, Bytes::copy_from_slice(bytes)).map(drop)
+        self.bucket.put(name, Bytes::copy_from_slice(bytes))
     }
 
     fn open(&self, name: &str, part: Range<u64>) -> Result<Box<dyn Source>, Error> {
@@ -98,11 +102,7 @@ impl Files for Objects {
     }
 
     fn has(&self, name: &str) -> Result<bool, Error> {
-        match self.bucket.get(name, GetOptions { head: true, ..GetOptions::default() }) {
-            Ok(_) => Ok(true),
-            Err(Error::NoContent) => Ok(false),
-            Err(error) => Err(error),
-        }
+        Ok(self.bucket.head(name)?.is_some())
     }
 
     fn remove(&self, name: &str) -> Result<(), Error> {

@@ -1,6 +1,4 @@
 #[cfg(feature = "s3")]
-mod bucket;
-#[cfg(feature = "s3")]
 mod s3;
 
 use super::*;

@@ -107,4 +107,6 @@ eventually carecord network status
 for name in $(names containers); do grep -q INFO "$name.out"; done
 kill -STOP "$(reported peer pid)"
 refused peer probe peer livenessProbe
+probe portal readinessProbe
+kubectl get service ledger-portal -o json | jq -e .spec.publishNotReadyAddresses
 echo "$(kube-apiserver --version) admitted the pod under \"restricted\"; as local processes, $(names containers | xargs) joined a channel and passed their probes"

@@ -24,17 +24,6 @@ const REPLACED: [(&str, &str, &str); 1] = [(
     "an app that may not read allergies still gets the warning against an order",
 )];
 
-/// The cases of `faults/durability` about outages, restores, restarts, backups, renewal and the CA. Each founds its own network.
-const DURABILITY: [&str; 7] = [
-    "ca-damaged-log-forgets-revocation",
-    "outage-then-restore-loses-record",
-    "removed-first-host-restored",
-    "restart-without-archive-stops-peer",
-    "restored-witness-has-no-orderer",
-    "second-host-never-renews",
-    "stopped-backup-stays-for-ever",
-];
-
 macro_rules! cases {
     ($name:literal, $group:literal, $directory:literal, $count:literal) => {
         Check {
@@ -56,12 +45,7 @@ pub(super) const CHECKS: &[Check] = &[
     cases!("faults-operations", "operations", "faults/operations", 9),
     cases!("faults-portal", "portal", "faults/portal", 8),
     cases!("faults-pharmacy", "claims", "faults/benefits/claim-pharmacy-two-items", 1),
-    Check {
-        name: "faults-durability",
-        group: "operations",
-        goal: "7 of 7 cases are right",
-        work: |context| Box::pin(durability(context)),
-    },
+    cases!("faults-durability", "operations", "faults/durability", 12),
     cases!("cases", "outside", "cases", 21),
 ];
 
@@ -95,22 +79,6 @@ async fn run(context: &Context, directory: &str, cases_min: usize) -> Outcome<Fi
     let figure = format!("{} of {} cases are right", cases.len() - wrong.len(), cases.len());
     let finding = Finding::new(figure, wrong.is_empty() && cases.len() >= cases_min);
     Ok(wrong.into_iter().chain(replaced).fold(finding, Finding::remark))
-}
-
-async fn durability(context: &Context) -> Outcome<Finding> {
-    let directory = match data("faults/durability") {
-        Ok(directory) => directory,
-        Err(missing) => return Ok(left_out(&missing)),
-    };
-    let directory = directory.canonicalize().map_err(|error| Failure::file(&directory, &error))?;
-    let mut wrong = Vec::new();
-    for case in DURABILITY {
-        wrong.extend(fault_of(context, &context.work, &directory.join(case)).await);
-    }
-    let figure =
-        format!("{} of {} cases are right", DURABILITY.len() - wrong.len(), DURABILITY.len());
-    let finding = Finding::new(figure, wrong.is_empty());
-    Ok(wrong.into_iter().fold(finding, Finding::remark))
 }
 
 fn left_out(missing: &Failure) -> Finding {

@@ -2,6 +2,7 @@
 
 mod bystander;
 mod bystander_care;
+mod consortium_file;
 mod home_hosts;
 mod homes;
 mod judge;
@@ -33,6 +34,21 @@ pub(super) const CHECKS: &[Check] = &[
         goal: "With two other members' disks and received requests, an observer infers 95 % of the doctors, purposes and volumes \
                on the main channel. On home channels it does no better than chance, and sees no patient, record or grant of a treatment",
         work: |context| Box::pin(bystander_care::check(context)),
+    },
+    Check {
+        name: "bystander-care-demo",
+        group: "privacy",
+        goal: "On the demo's network, the insurer does no better than chance, and sees no patient, record or grant of a treatment",
+        work: |context| Box::pin(bystander_care::defaults::in_demo(context)),
+    },
+    Check {
+        name: "consortium-file",
+        group: "privacy",
+        goal: "At most 25 commands set up seven hosts, with the same result in any order and after kills. The insurer sees no care. \
+               Edits add a member, replace a witness, and remove a host and a member",
+        work: |it| {
+            Box::pin(crate::lab::apart(it, "consortium-file", Box::pin(consortium_file::check(it))))
+        },
     },
     Check {
         name: "home-visitor",

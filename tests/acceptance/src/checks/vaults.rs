@@ -17,31 +17,38 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "vault-s3",
         group: "health",
-        goal: "A vault stores its contents in S3, as served by the PyPI package moto",
-        work: |_| Box::pin(s3("s3", VAULT_IN_S3)),
+        goal: "A vault stores its contents in S3, as served by MinIO, with versioning off, on and suspended",
+        work: |_| Box::pin(s3(&["--lib", "--test=s3"], 5, VAULT_IN_S3)),
     },
     Check {
         name: "archive-s3",
         group: "health",
-        goal: "A block log is read from an archive in S3, as served by the PyPI package moto",
-        work: |_| Box::pin(s3("it", ARCHIVE_IN_S3)),
+        goal: "A block log is read from an archive in S3, as served by MinIO, with versioning off, on and suspended",
+        work: |_| Box::pin(s3(&["--test=it"], 1, ARCHIVE_IN_S3)),
     },
 ];
 
 const VAULT_IN_S3: &str =
-    "a content of 6 MiB stored, read in parts, proven, and read by another process";
+    "contents stored, read over bad lines and erased; no version is left after a receipt";
 const ARCHIVE_IN_S3: &str = "segments archived, verified, read, backed up and brought back";
 
-/// Runs the S3 test of a test program. Both checks name both packages, so that they share one build of the dependencies.
-async fn s3(test: &str, result: &str) -> Outcome<Finding> {
-    let python = outside::python("moto", "moto[s3,server]==5.2.7").await?;
-    let script = outside::folder().join("beside_s3.py");
+const BUCKETS: usize = 3;
+const INSTALL_MINIO: &str =
+    r#". scripts/env.sh && { [ -x "$0/bin/minio" ] || conda_install "$0" minio-server; }"#;
+
+/// Runs the S3 tests of some test programs. Both checks name both packages, so that they share one build of the dependencies.
+async fn s3(targets: &[&str], tests: usize, result: &str) -> Outcome<Finding> {
+    let python = outside::python("boto3", "boto3").await?;
+    let (script, minio) =
+        (outside::folder().join("beside_s3.py"), crate::run::cache().join("minio"));
+    let install = Program::new("bash").args(["-c", INSTALL_MINIO]).args([&minio]);
+    install.within(&sources()).succeed(BUILD_PATIENCE).await?;
     let cargo =
         ["cargo", "test", "--locked", "--features=s3", "-pcarecord-vault", "-pcarecord-blocks"];
-    let test = ["--test", test, "--", "out_of_s3"];
-    let program = Program::new(python).args([&script]).args(cargo).args(test);
+    let program = Program::new(python).args([script, "run".into(), minio.join("bin/minio")]);
+    let program = program.args(cargo).args(targets).args(["--", "_s3", "::s3::"]);
     let said = program.within(&sources()).run(BUILD_PATIENCE).await?;
-    let passed = said.ok && said.out.contains("1 passed");
+    let passed = said.ok && said.out.matches(" ... ok").count() == BUCKETS * tests;
     let finding = match passed {
         true => result,
         false => "it did not work",

@@ -100,8 +100,13 @@ pub(super) fn service_address(port: usize) -> Ipv4Addr {
     Ipv4Addr::new(10, 78, port as u8, 2)
 }
 
+/// Where a host calls the switch and the check.
+pub(super) fn own_address(port: usize) -> Ipv4Addr {
+    Ipv4Addr::new(10, 78, port as u8, 1)
+}
+
 /// The text of `/etc/hosts`.
-pub(super) fn names(address: fn(usize) -> Ipv4Addr) -> String {
+pub(super) fn names(address: impl Fn(usize) -> Ipv4Addr) -> String {
     let line = |(port, name)| format!("{} ledger.{name}.example\n", address(port));
     HOSTS.iter().enumerate().map(line).chain(["127.0.0.1 localhost\n".to_owned()]).collect()
 }
@@ -114,7 +119,7 @@ pub(super) fn device(port: usize) -> String {
 ///
 /// Hosts know each other's hardware addresses, so that a broken line is silent, as one across the country is.
 pub(super) fn cable(port: usize, pid: u32) -> (String, String) {
-    let (device, switch) = (device(port), Ipv4Addr::new(10, 78, port as u8, 1));
+    let (device, switch) = (device(port), own_address(port));
     let hardware = |port| format!("02:00:00:00:00:{port:02x}");
     let at_switch = format!(
         "ip link add {device} mtu 9000 type veth peer name service mtu 9000 netns {pid}

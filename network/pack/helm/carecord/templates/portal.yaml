@@ -25,6 +25,7 @@ metadata:
   name: {{ .Release.Name }}-portal
   labels: {{- include "carecord.labels" . | nindent 4 }}
 spec:
+  publishNotReadyAddresses: true # The pod is not ready while its peer restarts.
   selector: {{- include "carecord.labels" . | nindent 4 }}
   ports:
     - { name: http, port: 8080 }

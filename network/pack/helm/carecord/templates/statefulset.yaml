@@ -104,8 +104,9 @@ spec:
             periodSeconds: 20
             timeoutSeconds: 10
             failureThreshold: 6
+          # Not /healthz either: patients must be able to revoke while the peer is down.
           readinessProbe:
-            httpGet: { path: /healthz, port: 8080 }
+            httpGet: { path: /, port: 8080 }
             timeoutSeconds: 8
         {{- end }}
         {{- range .Values.extraContainers }}

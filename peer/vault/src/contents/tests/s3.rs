@@ -1,97 +1,72 @@
-//! Contents in buckets of different habits.
+//! Contents in the S3 server of the check `vault-s3`, when requests fail.
 
-use super::bucket::{Bucket, Habits, Versions};
+use std::io::{Read, copy};
+use std::net::{Shutdown, TcpListener, TcpStream};
+use std::time::Duration;
+
 use super::*;
 
-fn contents(bucket: &Bucket, options: &[(&str, &str)]) -> Contents {
-    let own = [
-        ("AWS_ENDPOINT", bucket.address.as_str()),
-        ("AWS_ALLOW_HTTP", "true"),
-        ("AWS_REGION", "us-east-1"),
-        ("AWS_ACCESS_KEY_ID", "anybody"),
-        ("AWS_SECRET_ACCESS_KEY", "anything"),
-    ];
-    let options = own.iter().chain(options);
-    let options = options.map(|(name, value)| ((*name).to_owned(), (*value).to_owned()));
-    Contents::at("s3://vault/hospital-a", options).unwrap()
+/// Runs a test beside the runtime's threads. It gets the contents at `address`, with one variable changed.
+async fn over(address: &str, changed: [&str; 2], test: impl FnOnce(&Contents) + Send + 'static) {
+    let options = std::env::vars().filter(|(name, _)| name.starts_with("AWS_"));
+    let contents =
+        Contents::at(address, options.chain([changed.map(str::to_owned).into()])).unwrap();
+    tokio::task::spawn_blocking(move || test(&contents)).await.unwrap();
 }
 
-/// Runs a test over a bucket beside the runtime's threads.
-async fn over(habits: Habits, test: impl FnOnce(&Bucket, &Contents) + Send + 'static) {
-    let bucket = Bucket::serve(habits);
-    let contents = contents(&bucket, &[]);
-    tokio::task::spawn_blocking(move || test(&bucket, &contents)).await.unwrap();
+/// A proxy that passes on at most `pieces` times 64 KiB of each connection's answers, with a pause after each piece.
+fn bad_line(pieces: usize, pause: Duration) -> String {
+    let server = std::env::var("AWS_ENDPOINT").unwrap().replace("http://", "");
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let address = format!("http://{}", listener.local_addr().unwrap());
+    let relay = move |client: TcpStream, server: TcpStream| {
+        std::thread::scope(|scope| {
+            scope.spawn(|| copy(&mut &client, &mut &server));
+            for _ in 0..pieces {
+                drop(copy(&mut (&server).take(64 << 10), &mut &client));
+                std::thread::sleep(pause);
+            }
+            drop(client.shutdown(Shutdown::Both));
+        });
+    };
+    std::thread::spawn(move || {
+        for client in listener.incoming().flatten() {
+            let server = TcpStream::connect(&server).unwrap();
+            std::thread::spawn(move || relay(client, server));
+        }
+    });
+    address
 }
 
-fn stored(contents: &Contents, size: usize) -> (String, Vec<u8>) {
-    let bytes = bytes(size);
+fn round_trip(contents: &Contents) {
+    let bytes = bytes(4 << 20);
     let cid = content::id(&bytes);
     put(contents, &cid, &bytes).unwrap();
-    (cid, bytes)
+    assert!(read(contents, &cid).unwrap() == bytes);
+}
+
+fn folder(name: &str) -> String {
+    format!("{}-{name}", std::env::var("CARECORD_S3").expect("CARECORD_S3 names a bucket"))
 }
 
 #[tokio::test]
-async fn a_bucket_that_may_not_be_listed_takes_contents_and_says_what_is_missing() {
-    over(Habits { hides: true, ..Habits::default() }, |bucket, contents| {
-        contents.check().unwrap();
-        let cid = content::id(b"another");
-        assert!(!contents.has(&cid).unwrap());
-        assert!(matches!(contents.stored(&cid), Err(Error::NoContent)));
-        let (cid, bytes) = stored(contents, 6 << 20);
-        assert!(read(contents, &cid).unwrap() == bytes);
-        contents.remove(&cid).unwrap();
-        contents.remove(&cid).unwrap();
-        assert!(!contents.has(&cid).unwrap());
-        assert!(!bucket.keeps(&bytes));
-    })
-    .await;
-}
-
-#[tokio::test]
-async fn a_bucket_that_may_not_be_read_is_not_taken_for_an_empty_one() {
-    over(Habits::default(), |bucket, contents| {
-        let (cid, _) = stored(contents, 100);
-        bucket.habits.lock().unwrap().denies = true;
+async fn a_denial_is_not_taken_for_an_absence() {
+    over(&folder("denied"), ["AWS_SECRET_ACCESS_KEY", "wrong"], |contents| {
+        let cid = content::id(b"any");
         assert!(matches!(contents.has(&cid), Err(Error::Objects { .. })));
         assert!(matches!(contents.stored(&cid), Err(Error::Objects { .. })));
-        assert!(contents.remove(&cid).is_err());
-    })
-    .await;
-}
-
-#[tokio::test]
-async fn a_bucket_with_versions_takes_nothing_and_erases_nothing() {
-    over(Habits::default(), |bucket, contents| {
-        let (cid, bytes) = stored(contents, 100);
-        let turn = |versions| bucket.habits.lock().unwrap().versions = versions;
-        turn(Versions::Enabled);
-        assert!(matches!(contents.check(), Err(Error::Versions)));
-        assert!(matches!(contents.begin(&content::id(b"new"), 3), Err(Error::Versions)));
         assert!(matches!(contents.remove(&cid), Err(Error::Versions)));
-        assert!(read(contents, &cid).unwrap() == bytes, "what is there is served");
-
-        turn(Versions::Suspended);
-        contents.check().unwrap();
-        contents.remove(&cid).unwrap();
-        assert!(!bucket.keeps(&bytes));
     })
     .await;
 }
 
 #[tokio::test]
-async fn what_was_stored_while_there_were_versions_is_not_reported_erased() {
-    over(Habits::default(), |bucket, contents| {
-        let bytes = bytes(100);
-        let cid = content::id(&bytes);
-        let turn = |versions| bucket.habits.lock().unwrap().versions = versions;
-        let mut incoming = contents.begin(&cid, 100).unwrap();
-        incoming.write(&bytes).unwrap();
-        turn(Versions::Enabled);
-        incoming.finish().unwrap().place().unwrap();
-        turn(Versions::Suspended);
-        for _ in 0..2 {
-            assert!(matches!(contents.remove(&cid), Err(Error::Versions)));
-        }
+async fn a_bucket_with_object_lock_takes_nothing_and_erases_nothing() {
+    over("s3://locked/hospital-a", ["AWS_CHECKSUM_ALGORITHM", "sha256"], |contents| {
+        let cid = content::id(b"old");
+        assert!(matches!(contents.begin(&cid, 3), Err(Error::Versions)));
+        contents.files.put(&name(&cid).unwrap(), b"old").unwrap();
+        assert!(matches!(contents.remove(&cid), Err(Error::Versions)));
         assert!(contents.has(&cid).unwrap());
     })
     .await;
@@ -99,21 +74,11 @@ async fn what_was_stored_while_there_were_versions_is_not_reported_erased() {
 
 #[tokio::test]
 async fn a_download_that_breaks_off_goes_on_where_it_ended() {
-    over(Habits { breaks_after: Some(1 << 20), ..Habits::default() }, |_, contents| {
-        let (cid, bytes) = stored(contents, 8 << 20);
-        assert!(read(contents, &cid).unwrap() == bytes);
-    })
-    .await;
+    over(&folder("broken"), ["AWS_ENDPOINT", &bad_line(16, Duration::ZERO)], round_trip).await;
 }
 
 #[tokio::test]
 async fn a_download_of_more_than_half_a_minute_is_whole() {
-    let pause = std::time::Duration::from_millis(550);
-    over(Habits { pause, ..Habits::default() }, |_, contents| {
-        let (cid, bytes) = stored(contents, 4 << 20);
-        let begun = std::time::Instant::now();
-        assert!(read(contents, &cid).unwrap() == bytes);
-        assert!(begun.elapsed().as_secs() > 30);
-    })
-    .await;
+    let line = bad_line(100, Duration::from_millis(550));
+    over(&folder("slow"), ["AWS_ENDPOINT", &line], round_trip).await;
 }

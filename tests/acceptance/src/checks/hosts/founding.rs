@@ -52,7 +52,7 @@ fn strayed_keys(lab: &Lab) -> Outcome<(usize, Vec<String>)> {
     let places = HOSTS.iter().map(|name| lab.disk(name)).chain([lab.post()]);
     let places = places.map(|place| files(&place)).collect::<Outcome<Vec<_>>>()?;
     let (mut keys, mut strayed) = (0, Vec::new());
-    for (own, name) in HOSTS.iter().enumerate().filter(|it| *it.1 != SECOND_HOST) {
+    for (own, name) in HOSTS.iter().enumerate().take_while(|it| *it.1 != SECOND_HOST) {
         let secrets = Vec::from_iter(places[own].iter().flat_map(|(_, bytes)| secrets(bytes)));
         let search = AhoCorasick::new(secrets.iter().flat_map(|it| spellings(it)));
         let search = search.map_err(|error| Failure::new(Code::Short, error))?;

@@ -5,8 +5,10 @@
 
 mod chance;
 mod cohort;
+pub(super) mod defaults;
 
 use carecord::error::Outcome;
+use carecord::session::Session;
 use carecord::state::{read_text, replace_file};
 
 use self::cohort::{Cohort, PURPOSES, Patient, VISITORS};
@@ -65,14 +67,12 @@ fn verdict(size: usize, open: &Score, apart: &Score) -> Finding {
     let right_max = chance::right_max(size, apart.doctors_purposes_volumes.len());
     let sees = open.doctors_purposes_volumes.iter().all(|it| it * 100 >= size * PERCENT_MIN)
         && (open.ids, open.named.len()) == (2 * size, size);
-    let is_blind = apart.doctors_purposes_volumes.iter().all(|it| *it <= right_max)
-        && (apart.ids, apart.named.len()) == (0, 0);
     let figure = format!(
         "of {size} patients, on the main channel {open}; on home channels {apart}, with {} list queries received; \
          chance allows {right_max}",
         apart.lists
     );
-    let finding = Finding::new(figure, sees && is_blind && apart.lists >= size);
+    let finding = Finding::new(figure, sees && apart.is_blind(size) && apart.lists >= size);
     match apart.named.is_empty() {
         true => finding,
         false => {
@@ -83,11 +83,28 @@ fn verdict(size: usize, open: &Score, apart: &Score) -> Finding {
 
 impl Score {
     async fn of(town: &Town, recorders: &[Recorder], cohort: &Cohort) -> Outcome<Self> {
-        let (session, patients) = (town.trial.session(), &cohort.patients);
+        let session = town.trial.session();
         let mut seen = Seen::by(session, &BYSTANDERS).await?;
         for recorder in recorders {
             seen.add_requests(&recorder.requests()?);
         }
+        Self::judged(seen, session, cohort, VISITORS)
+    }
+
+    fn is_blind(&self, size: usize) -> bool {
+        let right_max = chance::right_max(size, self.doctors_purposes_volumes.len());
+        self.doctors_purposes_volumes.iter().all(|it| *it <= right_max)
+            && (self.ids, self.named.len()) == (0, 0)
+    }
+
+    /// `session` has the patients' certificates.
+    fn judged(
+        mut seen: Seen,
+        session: &Session,
+        cohort: &Cohort,
+        visitors: [&str; 2],
+    ) -> Outcome<Self> {
+        let patients = &cohort.patients;
         for patient in patients {
             let certificate = read_text(&session.file().user(&patient.name)?.certificate_file)?;
             seen.link(&patient.id, certificate.trim());
@@ -98,7 +115,7 @@ impl Score {
         let named = ids.iter().filter_map(|id| seen.since(cohort.begun_ns, id).next());
         Ok(Self {
             doctors_purposes_volumes: [
-                count(&|it| seen.insurer_of(&it.id, VISITORS) == it.visitor),
+                count(&|it| seen.insurer_of(&it.id, visitors) == it.visitor),
                 count(&|it| seen.purpose_of(&it.id, PURPOSES) == it.purpose),
                 volumes.filter(|(it, guess)| it.is_frequent == *guess).count(),
             ],

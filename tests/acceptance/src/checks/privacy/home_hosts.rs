@@ -26,7 +26,7 @@ pub(super) async fn check(context: &Context) -> Outcome<Finding> {
     for step in &steps {
         Box::pin(run(&mut lab, functions, step)).await.map_err(|it| it.at(step))?;
     }
-    Ok(Finding::new(format!("{} steps on {} hosts as expected", steps.len(), HOSTS.len()), true))
+    Ok(Finding::new(format!("{} steps as expected", steps.len()), true))
 }
 
 async fn run(lab: &mut Lab, functions: &str, step: &str) -> Outcome<()> {

@@ -57,12 +57,25 @@ impl Recorder {
         config.listen = Some(target.clone());
         trial.kill(&[name]).await?;
         replace_file(&peer.config_file, config.to_toml().as_bytes())?;
-        let listener = TcpListener::bind(&peer.address).await.map_err(failed)?;
-        let (proxy, mut task) = (Arc::new(Proxy::new(&config, target)?), JoinSet::new());
-        task.spawn(Arc::clone(&proxy).listen(listener));
+        let recorder = Self::in_front(&peer, &peer.address, &target).await?;
         trial.spawn(&peer)?;
         trial.agreed().await?;
-        Ok(Self { peer, proxy, _task: task })
+        Ok(recorder)
+    }
+
+    /// Listens at `address` with the peer's certificate, and forwards to `target`.
+    pub(super) async fn in_front(peer: &NodeEntry, address: &str, target: &str) -> Outcome<Self> {
+        let (config, listener) = (
+            NodeConfig::load(&peer.config_file)?,
+            TcpListener::bind(address).await.map_err(failed)?,
+        );
+        let (proxy, mut task) = (Arc::new(Proxy::new(&config, target.to_owned())?), JoinSet::new());
+        task.spawn(Arc::clone(&proxy).listen(listener));
+        Ok(Self { peer: peer.clone(), proxy, _task: task })
+    }
+
+    pub(super) fn recorded(&self) -> Vec<Request> {
+        self.proxy.requests().clone()
     }
 
     /// All requests so far. Fails if the peer has counted more.
@@ -71,7 +84,7 @@ impl Recorder {
         let of_server = metrics.lines().filter(|line| line.starts_with("grpc_server_"));
         let counters = of_server.filter(|line| line.contains("_requests_received{"));
         let counts = counters.filter_map(|line| line.rsplit_once(' ')?.1.parse::<usize>().ok());
-        let (counted, requests) = (counts.sum::<usize>(), self.proxy.requests().clone());
+        let (counted, requests) = (counts.sum::<usize>(), self.recorded());
         if !(1..=requests.len()).contains(&counted) {
             let cause = format!("{counted} requests were counted, and {} recorded", requests.len());
             return Err(failed(cause).at(&self.peer.name));
@@ -112,7 +125,11 @@ impl Proxy {
         let peer = TcpStream::connect(&self.target).await?;
         caller.set_nodelay(true)?;
         peer.set_nodelay(true)?;
-        let peer = self.connector.connect(peer.peer_addr()?.ip().into(), peer).await?;
+        let name = carecord::state::host::host_of(&self.target)
+            .to_owned()
+            .try_into()
+            .map_err(io::Error::other)?;
+        let peer = self.connector.connect(name, peer).await?;
         let (mut from_peer, to_peer) = io::split(peer);
         let (from_caller, mut to_caller) = io::split(self.acceptor.accept(caller).await?);
         tokio::select! {

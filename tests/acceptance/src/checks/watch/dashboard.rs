@@ -20,7 +20,8 @@ const RATE: u64 = 50;
 const PATIENCE: Duration = Duration::from_secs(300);
 /// What a query measures, by the first of these words that it has: Grafana's unit, and what a working network can show.
 const UNITS: [(&str, &str, f64, f64); 7] = [
-    ("histogram_quantile", "s", 1e-5, 5.0),
+    // The bound tells seconds from milliseconds. It is no limit on speed.
+    ("histogram_quantile", "s", 1e-5, 60.0),
     ("/ 86400", "suffix: days", 1e-3, 366.0),
     (" / ", "percentunit", 0.0, 1.0),
     ("cpu_seconds_total", "percentunit", 0.0, 4.0),
@@ -131,7 +132,8 @@ impl Asking {
         };
         self.queries += 1;
         if values.is_empty() || !UNITS.iter().find(|it| query.contains(it.0)).is_some_and(fits) {
-            self.wrong.push(format!("{query} gives {:?} as {unit}", values.last()));
+            let range = [f64::min, f64::max].map(|pick| values.iter().copied().reduce(pick));
+            self.wrong.push(format!("{query} gives {range:?} as {unit}"));
         }
         let form = target.get("legendFormat").map_or_else(|| text(&target["titleFormat"]), text);
         Ok(series.iter().map(|it| Line { name: named(form, it), points: it.points() }).collect())

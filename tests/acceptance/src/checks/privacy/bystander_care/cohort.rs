@@ -3,6 +3,7 @@
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 use rand::seq::SliceRandom;
+use serde_json::Value;
 
 use crate::checks::privacy::recorder::now_ns;
 use crate::checks::privacy::town::Town;
@@ -29,14 +30,35 @@ pub(super) struct Cohort {
     pub(super) begun_ns: i128,
 }
 
+impl Patient {
+    pub(super) fn new(name: String, id: String, visitors: [&'static str; 2]) -> Self {
+        let toss = |sides: [&'static str; 2]| sides[usize::from(rand::random::<bool>())];
+        Self {
+            name,
+            id,
+            visitor: toss(visitors),
+            purpose: toss(PURPOSES),
+            is_frequent: rand::random(),
+        }
+    }
+}
+
 impl Cohort {
     /// Registers `size` patients, and then treats them in random order.
     pub(super) async fn treat(town: &mut Town, name: &str, size: usize) -> Outcome<Self> {
-        let mut patients = admit(town, name, size).await?;
+        let patients = admit(town, name, size).await?;
+        Self::visit_all(&async |line| town.run(line).await, patients).await
+    }
+
+    /// `run` runs a command where its user is.
+    pub(super) async fn visit_all(
+        run: &impl AsyncFn(&str) -> Outcome<Value>,
+        mut patients: Vec<Patient>,
+    ) -> Outcome<Self> {
         patients.shuffle(&mut rand::rng());
         let (begun_ns, mut objects) = (now_ns(), Vec::new());
         for patient in &patients {
-            objects.extend(visit(town, patient).await?);
+            objects.extend(visit(run, patient).await?);
         }
         Ok(Self { patients, objects, begun_ns })
     }
@@ -50,35 +72,38 @@ async fn admit(town: &mut Town, cohort: &str, size: usize) -> Outcome<Vec<Patien
     }
     town.trial.reopen()?;
     let people = register(town.trial.session(), &Vec::from_iter(&users)).await?;
-    let toss = |sides: [&'static str; 2]| sides[usize::from(rand::random::<bool>())];
-    let patients = users.into_iter().zip(people).map(|(user, person)| Patient {
-        name: user.name,
-        id: person.id().to_string(),
-        visitor: toss(VISITORS),
-        purpose: toss(PURPOSES),
-        is_frequent: rand::random(),
-    });
+    let patients = users
+        .into_iter()
+        .zip(people)
+        .map(|(user, person)| Patient::new(user.name, person.id().to_string(), VISITORS));
     Ok(patients.collect())
 }
 
 /// One course of treatment through the commands. Returns the ids of the grant and the record.
-async fn visit(town: &Town, patient: &Patient) -> Outcome<[String; 2]> {
+async fn visit(
+    run: &impl AsyncFn(&str) -> Outcome<Value>,
+    patient: &Patient,
+) -> Outcome<[String; 2]> {
     let Patient { name, visitor, purpose, .. } = patient;
     let grant = format!("consent grant --to doctor-{visitor} --purpose {purpose} --as {name}");
-    let grant = field(town, &grant, "/grant/id").await?;
-    let record = field(town, &format!("record add note.txt --as {name}"), "/record/id").await?;
+    let grant = field(run, &grant, "/grant/id").await?;
+    let record = field(run, &format!("record add note.txt --as {name}"), "/record/id").await?;
     let as_doctor = format!("--purpose {purpose} --as doctor-{visitor}");
-    town.run(&format!("record list {as_doctor}")).await?;
+    run(&format!("record list {as_doctor}")).await?;
     for _ in 0..if patient.is_frequent { FREQUENT } else { 1 } {
-        town.run(&format!("record open {record} --out opened {as_doctor}")).await?;
+        run(&format!("record open {record} --out opened {as_doctor}")).await?;
     }
-    town.run(&format!("audit list --as {name}")).await?;
-    town.run(&format!("consent revoke {grant} --as {name}")).await?;
+    run(&format!("audit list --as {name}")).await?;
+    run(&format!("consent revoke {grant} --as {name}")).await?;
     Ok([grant, record])
 }
 
-async fn field(town: &Town, command: &str, pointer: &str) -> Outcome<String> {
-    let result = town.run(command).await?;
+pub(super) async fn field(
+    run: &impl AsyncFn(&str) -> Outcome<Value>,
+    command: &str,
+    pointer: &str,
+) -> Outcome<String> {
+    let result = run(command).await?;
     let text = result.pointer(pointer).and_then(|it| it.as_str()).map(str::to_owned);
     text.ok_or_else(|| {
         Failure::new(Code::Short, format!("the result has no {pointer}")).at(command)

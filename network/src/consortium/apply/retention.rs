@@ -1,0 +1,56 @@
+//! Jurisdictions and retention periods, which two organisations must submit under the same motion id.
+
+use carecord_health::error::STATE;
+use carecord_health::governance::{Jurisdiction, NewRetentionPolicy, Seat};
+use carecord_health::ids::Id;
+use carecord_health::motion::Motion;
+use carecord_sdk::health::calls::governance;
+
+use super::Run;
+use crate::clock::now_unix_s;
+use crate::consortium::exchange::hashed;
+use crate::consortium::file::{Member, Retention};
+use crate::consortium::waiting;
+use crate::error::Outcome;
+use crate::homes::Main;
+
+const DAY_SECONDS: i64 = 86_400;
+
+impl Run<'_> {
+    pub(super) async fn set_jurisdiction(
+        &self,
+        main: Main<'_>,
+        member: &Member,
+        code: &Jurisdiction,
+    ) -> Outcome<()> {
+        let seat = Seat {
+            id: self.motion_id(member.name()),
+            org: main.msp_id(member.name())?,
+            jurisdiction: code.clone(),
+        };
+        carried(main.call(self.own.name(), governance::set_seat(&seat)).await)
+    }
+
+    pub(super) async fn set_retention(&self, main: Main<'_>, period: &Retention) -> Outcome<()> {
+        let Retention { jurisdiction, kind, years, minors_until } = period.clone();
+        let id = self.motion_id(&format!("{jurisdiction} {}", kind.as_str()));
+        let policy =
+            NewRetentionPolicy { id, jurisdiction, kind, years, minors_until_age: minors_until };
+        carried(main.call(self.own.name(), governance::set_retention_policy(&policy)).await)
+    }
+
+    /// The same on every host that has this file. It changes daily, so an expired motion never blocks a later run.
+    fn motion_id(&self, subject: &str) -> Id {
+        let hash =
+            hashed(&format!("{} {subject} {}", self.own.file.digest(), now_unix_s() / DAY_SECONDS));
+        Id::new(&hash[..32]).expect("32 hex digits")
+    }
+}
+
+fn carried(motion: Outcome<Motion>) -> Outcome<()> {
+    match motion {
+        Ok(motion) if motion.done => Ok(()),
+        Err(failure) if !failure.is(STATE) => Err(failure),
+        _ => Err(waiting("a second member must apply the same file")),
+    }
+}

@@ -1,0 +1,161 @@
+//! Refuses a file that is out of date, or that asks for something the running network cannot become.
+
+use super::file::{Consortium, Member, Own, names};
+use super::observed::{Observed, ObservedMember};
+use super::plan::Step;
+use crate::error::Outcome;
+
+const GET_CURRENT: &str =
+    "get the current file, or compare this one with `carecord consortium describe`";
+
+/// Compares the file with the one that this host applied last.
+pub(super) fn with_applied(file: &Consortium, applied: &Consortium) -> Outcome<()> {
+    let last = applied.revision.get_ref();
+    if file.revision.get_ref() < last {
+        let cause = format!("the file is out of date: this host has applied revision {last}");
+        return Err(file.refuse(&file.revision, cause).hint(GET_CURRENT));
+    }
+    if file.revision.get_ref() == last && file.digest() != applied.digest() {
+        let cause = format!("this host has applied a different file as revision {last}");
+        return Err(file
+            .refuse(&file.revision, cause)
+            .hint("raise the revision, and give the file to all members"));
+    }
+    Ok(())
+}
+
+pub(super) fn with_network(own: Own<'_>, seen: &Observed) -> Outcome<()> {
+    let file = own.file;
+    for member in &file.members {
+        let Some(known) = seen.members.get(member.name()) else { continue };
+        fixed_properties(file, member, known)?;
+        home(file, member, seen)?;
+        circles(own, member, seen)?;
+    }
+    let listed = || file.retention.iter().map(|it| it.get_ref());
+    match seen.retention.iter().find(|set| {
+        !listed().any(|it| (&it.jurisdiction, it.kind) == (&set.jurisdiction, set.kind))
+    }) {
+        None => Ok(()),
+        Some(set) => {
+            let cause = format!(
+                "the file lacks the retention period of {} records in {}, which cannot be removed",
+                set.kind.as_str(),
+                set.jurisdiction
+            );
+            Err(file.refuse(&file.revision, cause).hint(GET_CURRENT))
+        }
+    }
+}
+
+/// After a complete run, such a step can only undo what somebody has changed since.
+pub(super) fn with_later_changes(
+    own: Own<'_>,
+    applied: &Consortium,
+    steps: &[Step<'_>],
+) -> Outcome<()> {
+    use Step::*;
+    let undoes = |step: &&Step<'_>| {
+        step.concerns(own)
+            && matches!(
+                step,
+                Admit(_)
+                    | Home { leaving: Some(_), .. }
+                    | Jurisdiction(..)
+                    | Retention(_)
+                    | RemoveHost(..)
+                    | RemoveMember(_)
+            )
+    };
+    let Some(step) = steps.iter().find(undoes).filter(|_| applied.digest() == own.file.digest())
+    else {
+        return Ok(());
+    };
+    let cause = format!(
+        "the file is out of date: the network has changed since this revision was applied, and the file would {step}"
+    );
+    Err(own.file.refuse(&own.file.revision, cause).hint(GET_CURRENT))
+}
+
+pub(super) fn unconfirmed(own: Own<'_>, steps: &[Step<'_>], confirmed: &[String]) -> Outcome<()> {
+    for step in steps.iter().filter(|it| it.concerns(own)) {
+        let Some(name) = step.removes().filter(|it| !confirmed.contains(it)) else { continue };
+        let cause = format!("the file would {step}");
+        let refusal = match step {
+            Step::RemoveHost(member, _) => own.file.refuse(&member.hosts, cause),
+            Step::RemoveMember(_) => own.file.refuse(&own.file.revision, cause),
+            _ => own.file.refuse(&own.member.name, cause),
+        };
+        return Err(refusal.hint(format!(
+            "if that is intended, confirm it with --remove {name}. Otherwise {GET_CURRENT}"
+        )));
+    }
+    Ok(())
+}
+
+fn fixed_properties(file: &Consortium, member: &Member, known: &ObservedMember) -> Outcome<()> {
+    let name = member.name();
+    if let Some(kind) = known.kind.filter(|it| it != member.kind.get_ref()) {
+        return Err(file.refuse(
+            &member.kind,
+            format!("{name} is registered as {}, which cannot change", kind.as_str()),
+        ));
+    }
+    if let Some(first) = known.hosts.first().filter(|it| *it != member.first_host()) {
+        let refusal = file.refuse(&member.hosts, format!("the first host of {name} is {first}"));
+        return Err(refusal.hint("list it first. To replace that machine, restore its backup on another under the same name"));
+    }
+    if known.orders != *member.orderer.get_ref() {
+        let refusal = file.refuse(
+            &member.orderer,
+            format!("the network has `orderer = {}` for {name}", known.orders),
+        );
+        return Err(refusal.hint("change a member's orderer as docs/operate/ordering-nodes.md describes, and then the file"));
+    }
+    match known.jurisdiction.as_ref().filter(|_| member.jurisdiction.is_none()) {
+        Some(code) => Err(file.refuse(
+            &member.name,
+            format!("the file lacks the jurisdiction of {name}, which is {code}"),
+        )),
+        None => Ok(()),
+    }
+}
+
+fn home(file: &Consortium, hospital: &Member, seen: &Observed) -> Outcome<()> {
+    let Some(home) = seen.open_home(hospital.name()) else { return Ok(()) };
+    if let Some(off) = hospital.home_channel.as_ref().filter(|_| !hospital.has_home()) {
+        return Err(file.refuse(
+            off,
+            format!("{} has a home channel, which cannot be switched off", hospital.name()),
+        ));
+    }
+    let present = Vec::from_iter(home.witnesses.iter().cloned()).join(" and ");
+    match &hospital.witnesses {
+        Some(named) if home.witnesses.is_disjoint(&seen.wanted_witnesses(file, hospital)) => {
+            Err(file.refuse(named, format!("the witnesses are {present}, and one revision can replace only one of them")))
+        }
+        None if home.witnesses.iter().any(|it| file.member(it).is_none()) => {
+            Err(file.refuse(&hospital.name, format!("its witnesses are {present}, and the file lacks one of them. Name a successor in `witnesses`")))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// An insurer without the key `circles` manages its circles by command.
+fn circles(own: Own<'_>, insurer: &Member, seen: &Observed) -> Outcome<()> {
+    let Some(listed) = &insurer.circles else { return Ok(()) };
+    let hospitals = match insurer.name() == own.name() {
+        true => Vec::from_iter(seen.circles.iter().map(String::as_str)),
+        false => Vec::from_iter(seen.circles.contains(insurer.name()).then(|| own.name())),
+    };
+    let is_dropped = |hospital: &&str| {
+        own.file.member(hospital).is_some() && names(&insurer.circles).all(|it| it != *hospital)
+    };
+    match hospitals.into_iter().find(is_dropped) {
+        Some(it) => Err(own
+            .file
+            .refuse(listed, format!("the list lacks the circle with {it}, which cannot be removed"))
+            .hint(GET_CURRENT)),
+        None => Ok(()),
+    }
+}

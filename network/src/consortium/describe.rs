@@ -1,0 +1,95 @@
+//! Writes consortium files: a first version to edit, and the description of a running network.
+
+use carecord_health::vocabulary::OrgKind;
+use serde::Serialize;
+
+use super::file::{Backups, Ehr, Host, Monitoring, Portal, Retention};
+use super::observed::{Observed, ObservedMember};
+use super::progress::{BACKUP_PASSPHRASE, Progress};
+use super::{portal, sources};
+use crate::backup::schedule::Settings;
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::further_host::own_peer;
+use crate::state::NetworkDir;
+
+pub(crate) const TEMPLATE: &str = include_str!("template.toml");
+const HEADING: &str = "\
+# The network as one host sees it. It has only that host's services and backups, and circles only if
+# that host is their insurer. Add those of the other members from their own descriptions.
+# With `home_channel = false`, every member sees who opened whose record at that hospital.
+";
+
+#[derive(Serialize)]
+struct Description<'a> {
+    revision: u32,
+    channel: &'a str,
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    retention: &'a [Retention],
+    member: Vec<Described<'a>>,
+}
+
+#[derive(Default, Serialize)]
+struct Described<'a> {
+    name: &'a str,
+    kind: &'a str,
+    hosts: Vec<String>,
+    orderer: bool,
+    jurisdiction: Option<String>,
+    home_channel: Option<bool>,
+    witnesses: Option<Vec<&'a String>>,
+    circles: Option<Vec<&'a String>>,
+    portal: Option<Portal>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    ehr: Vec<Ehr>,
+    backups: Option<Backups>,
+    monitoring: Option<&'a Monitoring>,
+}
+
+/// A file whose plan is empty on this host. Its revision follows the one that was applied last.
+pub(crate) fn describe(dir: &NetworkDir) -> Outcome<String> {
+    let (seen, file, applied) = (Observed::read(dir)?, dir.read()?, Progress(dir).applied()?);
+    let peer = own_peer(&file)?;
+    let mut member = Vec::from_iter(seen.members.iter().map(|(name, it)| Described::of(name, it)));
+    if let Some(own) = member.iter_mut().find(|it| it.name == peer.organisation) {
+        own.circles =
+            (own.kind == OrgKind::Insurer.as_str()).then(|| seen.circles.iter().collect());
+        (own.portal, own.ehr, own.backups) =
+            (portal::describe(dir), sources::all(dir), backups(dir)?);
+        own.monitoring =
+            applied.as_ref().and_then(|it| it.find(&Host::of_peer(&peer.address))?.monitoring());
+    }
+    let revision = applied.as_ref().map_or(1, |it| it.revision.get_ref().saturating_add(1));
+    let description = Description {
+        revision,
+        channel: &file.channel(None)?.name,
+        retention: &seen.retention,
+        member,
+    };
+    let text = toml::to_string(&description).map_err(|it| Failure::new(Code::File, it))?;
+    Ok(format!("{HEADING}\n{text}"))
+}
+
+impl<'a> Described<'a> {
+    fn of(name: &'a str, member: &'a ObservedMember) -> Self {
+        let (kind, home) = (member.kind.unwrap_or(OrgKind::Hospital), member.home.as_ref());
+        Self {
+            name,
+            kind: kind.as_str(),
+            hosts: member.hosts.iter().map(Host::to_string).collect(),
+            orderer: member.orders,
+            jurisdiction: member.jurisdiction.as_ref().map(ToString::to_string),
+            home_channel: (kind == OrgKind::Hospital && home.is_none()).then_some(false),
+            witnesses: home.map(|it| it.witnesses.iter().collect()),
+            ..Self::default()
+        }
+    }
+}
+
+fn backups(dir: &NetworkDir) -> Outcome<Option<Backups>> {
+    Ok(Settings::load(dir)?.map(|it| {
+        let passphrase_file =
+            Some(it.passphrase_file).filter(|it| *it != Progress(dir).path(BACKUP_PASSPHRASE));
+        Backups { to: it.to, every: it.every, keep: it.keep, passphrase_file }
+    }))
+}
