@@ -1,7 +1,7 @@
 //! `carecord consortium`.
 
 use std::net::IpAddr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::{Args, Parser, Subcommand};
@@ -20,6 +20,9 @@ use crate::founding::Card;
 use crate::further_host::own_peer;
 use crate::output::{Output, table};
 use crate::state::{NetworkDir, replace_file};
+
+const START_OVER: &str = "it has joined nothing yet. Empty its directory, and apply the file again";
+const NOT_LISTED: &str = "names cannot change. To remove this host, apply the file on the hosts that stay, and then run `carecord network down` here";
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Consortium {
@@ -101,6 +104,10 @@ impl Apply {
             (file::Consortium::read(&self.file)?, &NetworkDir::new(&self.folder.dir)?);
         check_sync_options(&file)?;
         let own = identify(&file, dir, self.host)?;
+        // A first plan can be read on any machine.
+        if own.is_first() && (dir.has_network() || !self.dry_run) {
+            check_export_directories(own)?;
+        }
         let options = Options {
             removals: self.remove,
             listen: self.listen,
@@ -128,10 +135,26 @@ impl Apply {
 fn check_sync_options(file: &file::Consortium) -> Outcome<()> {
     for ehr in file.members.iter().flat_map(|it| &it.ehr) {
         let fixed = ["carecord", "sync", "--name=x", "--dir=x"].map(str::to_owned);
-        Arguments::try_parse_from(fixed.into_iter().chain(ehr.get_ref().arguments()))
-            .map_err(|error| file.refuse(ehr, format!("`options`: {}", misread(&error).cause())))?;
+        Arguments::try_parse_from(fixed.into_iter().chain(ehr.get_ref().arguments())).map_err(
+            |error| {
+                file.refuse(
+                    &file.key(ehr, "options"),
+                    format!("`options`: {}", misread(&error).cause()),
+                )
+            },
+        )?;
     }
     Ok(())
+}
+
+fn check_export_directories(own: Own<'_>) -> Outcome<()> {
+    let is_missing = |source: &Path| source.is_absolute() && !source.exists();
+    match own.member.ehr.iter().find(|it| is_missing(it.get_ref().source.as_ref())) {
+        Some(ehr) => {
+            Err(own.file.refuse(&own.file.key(ehr, "source"), "this host has no such directory"))
+        }
+        None => Ok(()),
+    }
 }
 
 /// Finds this host in the file. An existing directory must be what the file says of it.
@@ -163,8 +186,11 @@ fn identify<'a>(
     }
     let own = file.find(&host).filter(|it| it.name() == name).ok_or_else(|| {
         let cause = format!("the file does not list this host, which is {host} of {name}");
-        let refusal = file.member(name).map_or_else(|| file.refuse(&file.revision, &cause), |it| file.refuse(&it.hosts, &cause));
-        refusal.hint("a host is removed by the hosts that stay. Then stop this one with `carecord network down`")
+        let refusal = file.member(name).map_or_else(
+            || file.refuse(&file.revision, &cause),
+            |it| file.refuse(&it.hosts, &cause),
+        );
+        refusal.hint(if network.channels.is_empty() { START_OVER } else { NOT_LISTED })
     })?;
     match network.channel(None) {
         Ok(main) if main.name != file.channel() => {
@@ -180,7 +206,7 @@ fn identify<'a>(
             }
             _ => Err(file
                 .refuse(&own.member.name, "this host was created with another `kind` or `orderer`")
-                .hint("it has joined nothing yet. Empty its directory, and apply the file again")),
+                .hint(START_OVER)),
         },
     }
 }

@@ -50,7 +50,7 @@ fn template(command: &Command) -> String {
         push(&mut text, format_args!("\n{group}:"));
         for subcommand in names.iter().filter_map(|name| command.find_subcommand(name)) {
             let about = subcommand.get_about().map(ToString::to_string).unwrap_or_default();
-            push(&mut text, format_args!("  {:<10}{about}", subcommand.get_name()));
+            push(&mut text, format_args!("  {:<12}{about}", subcommand.get_name()));
         }
     }
     text + "\nOptions:\n{options}\n\nRun `carecord COMMAND --help` for details, or `carecord demo` to get started."

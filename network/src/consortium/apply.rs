@@ -1,5 +1,6 @@
 //! Applies a file to one host: observe, plan, attempt each due step once, and repeat until nothing is left.
 
+mod approval;
 mod channels;
 mod hosts;
 mod joining;
@@ -11,11 +12,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
+use carecord_sdk::health::calls::governance;
+
 use super::exchange::Exchange;
 use super::file::{Consortium, Own, REFUSED};
 use super::observed::Observed;
 use super::operator::Operator;
-use super::plan::{self, MONITORING_MARKER, Step};
+use super::plan::{self, Step};
 use super::progress::Progress;
 use super::{Commands, block_on, conflicts, portal, random_words, sources, waiting};
 use crate::codes::Code;
@@ -24,6 +27,7 @@ use crate::further_host::{self, own_peer};
 use crate::homes::Main;
 use crate::session::Session;
 use crate::state::NetworkDir;
+pub(crate) use approval::shown;
 
 const PAUSE: Duration = Duration::from_secs(1);
 /// Failures that no other member can end. Any other failure of a shared step is a reason to wait.
@@ -62,6 +66,8 @@ pub(crate) struct Run<'a> {
     submitted: BTreeSet<String>,
     /// Each step that this run has attempted, with what it waits for, or last waited for.
     awaited: BTreeMap<String, String>,
+    /// Local steps that have failed. The run goes on without them, because other hosts may wait for this one.
+    failed: BTreeMap<String, Failure>,
 }
 
 /// The network as it is, and what is left to do.
@@ -80,7 +86,7 @@ impl<'a> Run<'a> {
         let (dir, exchange) = (commands.dir, Exchange::new(own.file.digest()));
         let applied = Progress(dir).applied()?;
         applied.iter().try_for_each(|it| conflicts::with_applied(own.file, it))?;
-        let (submitted, awaited) = Default::default();
+        let (submitted, awaited, failed) = Default::default();
         Ok(Self {
             own,
             dir,
@@ -92,12 +98,13 @@ impl<'a> Run<'a> {
             secret: random_words()?,
             submitted,
             awaited,
+            failed,
         })
     }
 
     /// One line for each step. Nothing is changed.
     pub(crate) fn plan(&self) -> Outcome<Vec<String>> {
-        Ok(self.observe()?.steps.iter().map(|it| self.line(it)).collect())
+        self.observe().map(|it| self.lines(&it.steps, &it.seen))
     }
 
     /// Returns how many steps were taken.
@@ -107,15 +114,21 @@ impl<'a> Run<'a> {
         loop {
             let Round { seen, mut steps } = self.observe()?;
             conflicts::unconfirmed(self.own, &steps, &self.options.removals)?;
-            self.get_approval(&steps, &mut approved)?;
+            self.get_approval(&steps, &seen, &mut approved)?;
             steps.retain(|it| it.concerns(self.own));
             if !matches!(steps.first(), Some(Step::Join)) {
                 let finished =
                     open.iter().filter(|it| steps.iter().all(|step| step.to_string() != **it));
                 finished.for_each(|it| self.operator.output.note(&format!("done: {it}")));
             }
+            steps.retain(|it| !self.failed.contains_key(&it.to_string()));
             let Some(stage) = steps.first().map(Step::stage) else { break };
-            steps.retain(|it| it.stage() == stage);
+            // Once new patients go to the right channel, the services need not wait for other members.
+            let may_serve = stage > 0
+                && (!self.own.member.has_home() || seen.open_home(self.own.name()).is_some());
+            steps.retain(|it| {
+                it.stage() == stage || may_serve && matches!(it, Step::Portal(..) | Step::Source(_))
+            });
             open = steps.iter().map(Step::to_string).collect();
             let reasons = self.attempt_all(&steps, &seen)?;
             if reasons.len() == steps.len() && begun.elapsed() >= self.options.timeout {
@@ -124,6 +137,9 @@ impl<'a> Run<'a> {
                 ));
             }
             std::thread::sleep(PAUSE);
+        }
+        if let Some((_, failure)) = self.failed.pop_first() {
+            return Err(failure);
         }
         Progress(self.dir).set_applied(self.own.file)?;
         self.remind_of_passphrase();
@@ -154,37 +170,9 @@ impl<'a> Run<'a> {
         Ok(Round { seen, steps })
     }
 
-    /// Asks whenever this host's part has a step that the operator has not seen in this run.
-    fn get_approval(&self, steps: &[Step<'_>], approved: &mut BTreeSet<String>) -> Outcome<()> {
-        let follows = |step: &Step<'_>| match step {
-            Step::Await(_) => true,
-            Step::Join | Step::Monitoring(_) => !approved.is_empty(),
-            // A replacement ends as the same step without its leaving witness.
-            Step::Home { .. } => approved.iter().any(|it| it.starts_with(&format!("{step},"))),
-            _ => false,
-        };
-        if steps
-            .iter()
-            .any(|it| it.concerns(self.own) && !approved.contains(&it.to_string()) && !follows(it))
-        {
-            let lines = Vec::from_iter(steps.iter().map(|it| self.line(it)));
-            self.operator.approve(&shown(self.own, &lines))?;
-            approved.extend(steps.iter().map(Step::to_string));
-        }
-        Ok(())
-    }
-
-    fn line(&self, step: &Step<'_>) -> String {
-        match step.removes() {
-            _ if !step.concerns(self.own) => format!("{step} (other hosts do this)"),
-            Some(name) => format!("{step} (needs --remove {name})"),
-            None => step.to_string(),
-        }
-    }
-
-    /// Returns what the unfinished ones wait for. A service that fails does not keep the other steps from their attempt.
+    /// Returns what the unfinished ones wait for.
     fn attempt_all(&mut self, steps: &[Step<'a>], seen: &Observed) -> Outcome<Vec<String>> {
-        let (mut reasons, mut failures) = (Vec::new(), Vec::new());
+        let mut reasons = Vec::new();
         if steps.iter().any(|it| !it.is_local()) {
             self.open_exchange()?;
         }
@@ -193,19 +181,21 @@ impl<'a> Run<'a> {
             let told = self.awaited.entry(step.to_string()).or_default();
             let Err(failure) = outcome else { continue };
             let reason = format!("{step}: {}", failure.placed_cause());
-            if step.is_local() && !failure.is_of_network() {
-                failures.push(failure);
+            if step.is_local() && failure.code() != Code::Waiting.text() {
+                self.operator.output.note(&format!("failed: {reason}"));
+                self.failed.insert(step.to_string(), failure);
             } else if failure.code() == REFUSED
                 || FATAL.iter().any(|it| it.text() == failure.code())
             {
                 return Err(failure);
+            } else {
+                if std::mem::replace(told, reason.clone()) != reason {
+                    self.operator.output.note(&format!("waiting: {reason}"));
+                }
+                reasons.push(reason);
             }
-            if std::mem::replace(told, reason.clone()) != reason && failures.len() < steps.len() {
-                self.operator.output.note(&format!("waiting: {reason}"));
-            }
-            reasons.push(reason);
         }
-        if failures.len() == steps.len() { Err(failures.swap_remove(0)) } else { Ok(reasons) }
+        Ok(reasons)
     }
 
     fn open_exchange(&mut self) -> Outcome<()> {
@@ -223,15 +213,9 @@ impl<'a> Run<'a> {
         // A new host is created in an empty directory.
         if self.dir.has_network() {
             marker.iter().try_for_each(|it| progress.begin(it))?;
-            // These can add or remove something that Prometheus scrapes.
-            if matches!(step, Step::Home { .. } | Step::RemovePortal | Step::RemoveSource(_)) {
-                progress.begin(MONITORING_MARKER)?;
-            }
+            step.consequences(self.own).into_iter().try_for_each(|it| progress.begin(it))?;
         }
         self.attempt(step, seen)?;
-        if matches!(step, Step::Portal(_) | Step::Source(_)) {
-            progress.begin(MONITORING_MARKER)?;
-        }
         marker.iter().try_for_each(|it| progress.finish(it))
     }
 
@@ -256,7 +240,11 @@ impl<'a> Run<'a> {
             Step::RemoveHost(_, host) => {
                 block_on(further_host::remove(session, &host.peer_address())).map(drop)
             }
-            Step::Portal(wanted) => portal::configure(self.dir, self.own, wanted),
+            Step::RecordRevision => block_on(main.call(
+                self.own.name(),
+                governance::set_revision(*self.own.file.revision.get_ref()),
+            )),
+            Step::Portal(wanted, _) => portal::configure(self.dir, self.own, wanted),
             Step::RemovePortal => portal::retire(self.dir),
             Step::Source(wanted) => self.run_source(wanted),
             Step::RemoveSource(name) => sources::retire(self.dir, name),
@@ -266,16 +254,6 @@ impl<'a> Run<'a> {
                 self.commands.run(&["network", "prometheus", "--out", &it.export.to_string_lossy()])
             }
         }
-    }
-}
-
-/// A plan as the operator reads it.
-pub(crate) fn shown(own: Own<'_>, lines: &[String]) -> String {
-    let head = format!("Revision {} at {} ({})", own.file.revision.get_ref(), own.host, own.name());
-    if lines.is_empty() {
-        format!("{head}: nothing to do")
-    } else {
-        format!("{head}:\n  {}", lines.join("\n  "))
     }
 }
 

@@ -26,7 +26,20 @@ pub(super) fn with_applied(file: &Consortium, applied: &Consortium) -> Outcome<(
 
 pub(super) fn with_network(own: Own<'_>, seen: &Observed) -> Outcome<()> {
     let file = own.file;
+    let newest = seen.revision(own.name());
+    if *file.revision.get_ref() < newest {
+        let cause = format!("the file is out of date: the network has revision {newest}");
+        return Err(file.refuse(&file.revision, cause).hint(GET_CURRENT));
+    }
     for member in &file.members {
+        let mut others = seen.members.iter().filter(|(name, _)| *name != member.name());
+        if let Some((name, _)) =
+            others.find(|(_, it)| member.hosts().any(|host| it.hosts.contains(host)))
+        {
+            let cause =
+                format!("one of these hosts belongs to {name}, and a member cannot be renamed");
+            return Err(file.refuse(&member.hosts, cause));
+        }
         let Some(known) = seen.members.get(member.name()) else { continue };
         fixed_properties(file, member, known)?;
         home(file, member, seen)?;

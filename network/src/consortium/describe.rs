@@ -10,13 +10,13 @@ use super::{portal, sources};
 use crate::backup::schedule::Settings;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::further_host::own_peer;
+use crate::further_host::{is_original, own_peer};
 use crate::state::NetworkDir;
 
 pub(crate) const TEMPLATE: &str = include_str!("template.toml");
 const HEADING: &str = "\
-# The network as one host sees it. It has only that host's services and backups, and circles only if
-# that host is their insurer. Add those of the other members from their own descriptions.
+# The network as one host sees it. Other hosts' services, backups and circles are as in the file that this
+# host applied last, if any. Compare them with those members' own descriptions.
 # With `home_channel = false`, every member sees who opened whose record at that hospital.
 ";
 
@@ -51,15 +51,28 @@ pub(crate) fn describe(dir: &NetworkDir) -> Outcome<String> {
     let (seen, file, applied) = (Observed::read(dir)?, dir.read()?, Progress(dir).applied()?);
     let peer = own_peer(&file)?;
     let mut member = Vec::from_iter(seen.members.iter().map(|(name, it)| Described::of(name, it)));
-    if let Some(own) = member.iter_mut().find(|it| it.name == peer.organisation) {
-        own.circles =
-            (own.kind == OrgKind::Insurer.as_str()).then(|| seen.circles.iter().collect());
-        (own.portal, own.ehr, own.backups) =
-            (portal::describe(dir), sources::all(dir), backups(dir)?);
-        own.monitoring =
-            applied.as_ref().and_then(|it| it.find(&Host::of_peer(&peer.address))?.monitoring());
+    for it in &mut member {
+        if let Some(file) = &applied
+            && let Some(listed) = file.member(it.name).and_then(|it| file.find(it.first_host()))
+        {
+            it.circles = listed
+                .member
+                .circles
+                .as_ref()
+                .map(|it| it.get_ref().iter().map(|it| it.get_ref()).collect());
+            it.portal = listed.member.portal.as_ref().map(|it| it.get_ref().clone());
+            it.ehr = listed.member.ehr.iter().map(|it| it.get_ref().clone()).collect();
+            (it.backups, it.monitoring) = (listed.backups().cloned(), listed.monitoring());
+        }
+        if it.name == peer.organisation && is_original(&file) {
+            it.circles =
+                (it.kind == OrgKind::Insurer.as_str()).then(|| seen.circles.iter().collect());
+            (it.portal, it.ehr, it.backups) =
+                (portal::describe(dir), sources::all(dir), backups(dir)?);
+        }
     }
-    let revision = applied.as_ref().map_or(1, |it| it.revision.get_ref().saturating_add(1));
+    let last = applied.as_ref().map_or(0, |it| *it.revision.get_ref());
+    let revision = last.max(seen.revision(&peer.organisation)).saturating_add(1);
     let description = Description {
         revision,
         channel: &file.channel(None)?.name,

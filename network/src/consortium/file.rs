@@ -72,17 +72,18 @@ pub(crate) struct Retention {
 }
 
 /// The keys of `portal.toml` that the file can set. The others stay on the host, because they can hold secrets.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Portal {
     pub(crate) listen: SocketAddr,
     pub(crate) address: Option<Address>,
-    pub(crate) behind_proxy: Option<bool>,
+    #[serde(default)]
+    pub(crate) behind_proxy: bool,
     pub(crate) name: Option<String>,
     pub(crate) tls: Option<carecord_portal::Tls>,
 }
 
-#[derive(PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Ehr {
     pub(crate) name: String,
@@ -92,7 +93,7 @@ pub(crate) struct Ehr {
     pub(crate) options: Vec<String>,
 }
 
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Backups {
     pub(crate) to: PathBuf,
@@ -101,7 +102,7 @@ pub(crate) struct Backups {
     pub(crate) passphrase_file: Option<PathBuf>,
 }
 
-#[derive(PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Monitoring {
     pub(crate) export: PathBuf,
@@ -134,6 +135,14 @@ impl Consortium {
     /// A refusal that points at `value`.
     pub(crate) fn refuse<T>(&self, value: &Spanned<T>, cause: impl std::fmt::Display) -> Failure {
         refusal(&self.path, Place::of(&self.text, &value.span()), cause)
+    }
+
+    /// The position of a key in a table, or else that of the table.
+    pub(crate) fn key<T>(&self, table: &Spanned<T>, key: &str) -> Spanned<()> {
+        let start = table.span().start;
+        let body = self.text[start..].split("\n[").next().unwrap_or_default();
+        let at = start + body.find(&format!("\n{key}")).map_or(0, |it| it + 1);
+        Spanned::new(at..at, ())
     }
 
     pub(crate) fn channel(&self) -> &str {

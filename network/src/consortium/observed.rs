@@ -13,6 +13,7 @@ use super::{block_on, waiting};
 use crate::error::Outcome;
 use crate::further_host::own_peer;
 use crate::homes::Main;
+use crate::members::heights;
 use crate::session::{Session, takes_connections};
 use crate::state::NetworkDir;
 use crate::state::host::newest_kept;
@@ -26,6 +27,8 @@ pub(crate) struct Observed {
     pub(super) retention: Vec<Retention>,
     /// The other member of each circle that this host has. Nobody else's circles can be seen.
     pub(super) circles: BTreeSet<String>,
+    /// The members of those circles that a running peer lacks, as after a restore. Only an insurer looks for them.
+    pub(super) incomplete_circles: BTreeSet<String>,
 }
 
 pub(super) struct ObservedMember {
@@ -34,6 +37,7 @@ pub(super) struct ObservedMember {
     /// `None` until the member has joined and registered itself.
     pub(super) kind: Option<OrgKind>,
     pub(super) jurisdiction: Option<Jurisdiction>,
+    pub(super) revision: u32,
     pub(super) home: Option<ObservedHome>,
 }
 
@@ -66,14 +70,13 @@ impl Observed {
         let mut members = BTreeMap::new();
         for member in founding::Member::all_of(&newest_kept(&file.channel(None)?.genesis_file)?.1) {
             let msp_id = main.msp_id(&member.name)?;
+            let settings = main.call(own, calls::governance::get_settings(&msp_id)).await?;
             let observed = ObservedMember {
                 hosts: member.peers.iter().map(|it| Host::of_peer(it)).collect(),
                 orders: member.orderer.is_some(),
                 kind: orgs.iter().find(|it| it.msp == msp_id).map(|it| it.kind),
-                jurisdiction: main
-                    .call(own, calls::governance::get_jurisdiction(&msp_id))
-                    .await?
-                    .jurisdiction,
+                jurisdiction: settings.jurisdiction,
+                revision: settings.revision.unwrap_or(0),
                 home: homes
                     .iter()
                     .find(|it| it.hospital == msp_id)
@@ -83,7 +86,17 @@ impl Observed {
         }
         let sides = file.circles(main.name, own).flat_map(|it| &it.organisations);
         let circles = sides.filter(|it| *it != own && members.contains_key(*it)).cloned().collect();
-        Ok(Self { members, retention: retention(main, own).await?, circles })
+        let is_insurer = members.get(own).is_some_and(|it| it.kind == Some(OrgKind::Insurer));
+        let incomplete_circles =
+            if is_insurer { incomplete_circles(main, own).await? } else { BTreeSet::new() };
+        Ok(Self { members, retention: retention(main, own).await?, circles, incomplete_circles })
+    }
+
+    /// The newest revision of this member, or of any two. No other member can make everyone's file out of date alone.
+    pub(super) fn revision(&self, own: &str) -> u32 {
+        let mut all = Vec::from_iter(self.members.values().map(|it| it.revision));
+        all.sort_unstable();
+        all.into_iter().nth_back(1).max(self.members.get(own).map(|it| it.revision)).unwrap_or(0)
     }
 
     pub(super) fn has_joined(&self, member: &str) -> bool {
@@ -117,6 +130,22 @@ impl ObservedHome {
         let witnesses = home.witnesses.iter().map(|it| main.name_of(it)).collect();
         Self { witnesses, is_open: home.is_open(), is_filling: home.joining.is_some() }
     }
+}
+
+async fn incomplete_circles(main: Main<'_>, own: &str) -> Outcome<BTreeSet<String>> {
+    let (file, mut found) = (main.session.file(), BTreeSet::new());
+    let running = heights(main.session, file.channel(None)?).await;
+    for circle in file.circles(main.name, own) {
+        let serving = heights(main.session, circle).await;
+        let listed = founding::Member::all_of(&newest_kept(&circle.genesis_file)?.1);
+        let answers = |peer: &String| {
+            [&running, &serving].map(|all| all.iter().any(|it| it.0.address == *peer))
+        };
+        if listed.iter().flat_map(|it| &it.peers).any(|it| answers(it) == [true, false]) {
+            found.extend(circle.organisations.iter().cloned());
+        }
+    }
+    Ok(found)
 }
 
 /// The ledger lists each period's versions from the oldest to the newest.

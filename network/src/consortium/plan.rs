@@ -16,14 +16,20 @@ pub(super) enum Step<'a> {
     Join,
     Await(&'a Member),
     Admit(&'a Member),
-    Home { hospital: &'a Member, witnesses: BTreeSet<String>, leaving: Option<String> },
+    Home {
+        hospital: &'a Member,
+        witnesses: BTreeSet<String>,
+        leaving: Option<String>,
+    },
     Circle([&'a Member; 2]),
     Jurisdiction(&'a Member, &'a Jurisdiction),
     Retention(&'a Retention),
     AddHost(&'a Member, &'a Host),
     RemoveHost(&'a Member, Host),
     RemoveMember(String),
-    Portal(&'a Portal),
+    RecordRevision,
+    /// With the public address that it loses.
+    Portal(&'a Portal, Option<String>),
     RemovePortal,
     Source(&'a Ehr),
     RemoveSource(String),
@@ -32,8 +38,10 @@ pub(super) enum Step<'a> {
     Monitoring(&'a Monitoring),
 }
 
+const BACKUPS_MARKER: &str = "backups";
+const REVISION_MARKER: &str = "revision";
 pub(super) const JOIN_MARKER: &str = "join";
-pub(super) const MONITORING_MARKER: &str = "monitoring";
+const MONITORING_MARKER: &str = "monitoring";
 
 /// The steps that change the network, whoever takes them. Only this member's circles are among them.
 pub(super) fn shared<'a>(own: Own<'a>, seen: &Observed, progress: Progress<'_>) -> Vec<Step<'a>> {
@@ -60,12 +68,14 @@ pub(super) fn shared<'a>(own: Own<'a>, seen: &Observed, progress: Progress<'_>) 
     for sides in file.circles().filter(|it| it.iter().any(|side| side.name() == own.name())) {
         let (step, exists) =
             (Step::Circle(sides), sides.iter().any(|it| seen.circles.contains(it.name())));
-        steps.extend((!exists || step.is_unfinished(progress)).then_some(step));
+        let is_lacking = own.is_first() && seen.incomplete_circles.contains(sides[1].name());
+        steps.extend((!exists || is_lacking || step.is_unfinished(progress)).then_some(step));
     }
     let periods = file.retention.iter().map(|it| it.get_ref());
     steps.extend(periods.filter(|it| !seen.retention.contains(it)).map(Step::Retention));
     let unlisted = seen.members.keys().filter(|it| file.member(it).is_none());
     steps.extend(unlisted.cloned().map(Step::RemoveMember));
+    steps.extend(Some(Step::RecordRevision).filter(|it| it.is_unfinished(progress)));
     steps
 }
 
@@ -89,7 +99,10 @@ pub(super) fn local<'a>(
     };
     if own.is_first() {
         match own.member.portal.as_ref().map(|it| it.get_ref()) {
-            Some(wanted) => add(Step::Portal(wanted), !portal::is_current(dir, wanted)),
+            Some(wanted) => add(
+                Step::Portal(wanted, portal::lost_address(dir, wanted)),
+                !portal::is_current(dir, wanted),
+            ),
             None => add(
                 Step::RemovePortal,
                 applied.is_some_and(|it| it.member.portal.is_some()) && portal::of(dir).is_some(),
@@ -137,8 +150,9 @@ impl Step<'_> {
             Self::Admit(_) => 2,
             Self::Home { .. } | Self::Circle(_) | Self::Jurisdiction(..) | Self::Retention(_) => 3,
             Self::RemoveHost(..) => 4,
+            Self::RecordRevision => 6,
             Self::AddHost(..) | Self::RemoveMember(_) => 5,
-            Self::Portal(_) | Self::RemovePortal | Self::Source(_) | Self::RemoveSource(_) => 5,
+            Self::Portal(..) | Self::RemovePortal | Self::Source(_) | Self::RemoveSource(_) => 5,
             Self::Backups(_) | Self::RemoveBackups | Self::Monitoring(_) => 5,
         }
     }
@@ -165,7 +179,7 @@ impl Step<'_> {
         use Step::*;
         matches!(
             self,
-            Portal(_)
+            Portal(..)
                 | RemovePortal
                 | Source(_)
                 | RemoveSource(_)
@@ -180,6 +194,7 @@ impl Step<'_> {
         match self {
             Self::RemoveHost(_, host) => Some(host.to_string()),
             Self::RemoveMember(name) | Self::RemoveSource(name) => Some(name.clone()),
+            Self::Portal(_, lost) => lost.clone(),
             Self::RemovePortal => Some("portal".to_owned()),
             Self::RemoveBackups => Some("backups".to_owned()),
             _ => None,
@@ -194,11 +209,28 @@ impl Step<'_> {
                 format!("circle {} {}", insurer.name(), hospital.name())
             }
             Self::AddHost(_, host) => format!("host {host}"),
-            Self::Portal(_) => "portal".to_owned(),
-            Self::Backups(_) => "backups".to_owned(),
+            Self::Portal(..) => "portal".to_owned(),
+            Self::RecordRevision => REVISION_MARKER.to_owned(),
+            Self::Backups(_) => BACKUPS_MARKER.to_owned(),
             Self::Monitoring(_) => MONITORING_MARKER.to_owned(),
             _ => return None,
         })
+    }
+
+    /// The markers of later steps that this one makes due.
+    pub(super) fn consequences(&self, own: Own<'_>) -> Vec<&'static str> {
+        use Step::*;
+        let is_channel = matches!(self, Home { .. } | Circle(_));
+        let is_scraped =
+            matches!(self, Home { .. } | Portal(..) | RemovePortal | Source(_) | RemoveSource(_));
+        let is_shared =
+            own.is_first() && !self.is_local() && !matches!(self, Join | RecordRevision);
+        let all = [
+            (is_channel, BACKUPS_MARKER),
+            (is_scraped, MONITORING_MARKER),
+            (is_shared, REVISION_MARKER),
+        ];
+        all.into_iter().filter_map(|(is_due, marker)| is_due.then_some(marker)).collect()
     }
 
     pub(super) fn is_unfinished(&self, progress: Progress<'_>) -> bool {
@@ -240,7 +272,11 @@ impl fmt::Display for Step<'_> {
                 write!(f, "remove the host {host} from {}", member.name())
             }
             Self::RemoveMember(name) => write!(f, "remove the member {name}"),
-            Self::Portal(portal) => write!(f, "run the portal on {}", portal.listen),
+            Self::RecordRevision => write!(f, "record the revision on the ledger"),
+            Self::Portal(wanted, lost) => {
+                write!(f, "run the portal with {}", toml::Value::Table(portal::keys(wanted)))?;
+                lost.iter().try_for_each(|it| write!(f, ", and end the passkeys and links of {it}"))
+            }
             Self::RemovePortal => write!(f, "stop the portal, and keep its data"),
             Self::Source(ehr) => write!(
                 f,

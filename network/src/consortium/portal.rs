@@ -9,37 +9,49 @@ use crate::portals::Home;
 use crate::services::Service;
 use crate::state::{NetworkDir, read_text, remove_if_present, replace_secret};
 
+/// The keys of `portal.toml` that belong to the consortium file.
+const KEYS: [&str; 5] = ["listen", "address", "behind_proxy", "name", "tls"];
+
 /// A host has one organisation, and so at most one portal.
 pub(super) fn of(dir: &NetworkDir) -> Option<Home> {
     Home::all(dir).pop()
 }
 
 pub(super) fn is_current(dir: &NetworkDir, wanted: &Portal) -> bool {
-    let has_keys =
-        |set: toml::Table| keys(wanted).iter().all(|(key, value)| set.get(key) == Some(value));
-    of(dir).is_some_and(|home| home.runs() && settings(&home).is_ok_and(has_keys))
+    of(dir).is_some_and(|it| it.runs()) && describe(dir).is_some_and(|it| keys(&it) == keys(wanted))
 }
 
-/// The keys of `portal.toml` that a file can have.
+pub(super) fn lost_address(dir: &NetworkDir, wanted: &Portal) -> Option<String> {
+    describe(dir)?.address.filter(|it| Some(it) != wanted.address.as_ref()).map(|it| it.to_string())
+}
+
 pub(super) fn describe(dir: &NetworkDir) -> Option<Portal> {
     let mut set = settings(&of(dir)?).ok()?;
-    set.retain(|key, _| ["listen", "address", "behind_proxy", "name", "tls"].contains(&key));
+    set.retain(|key, _| KEYS.contains(&key));
     set.try_into().ok()
 }
 
-/// Sets the file's keys in `portal.toml`, keeps all others, and restarts the portal.
+/// Replaces the file's keys in `portal.toml`, and restarts the portal. If it does not start, it gets its earlier settings back.
 pub(super) fn configure(dir: &NetworkDir, own: Own<'_>, wanted: &Portal) -> Outcome<()> {
     let home = Home::add((dir, &dir.read()?), own.name(), own.file.channel(), None)?;
+    let path = home.config_file();
     if retired(&home).exists() {
-        std::fs::rename(retired(&home), home.config_file())
-            .map_err(|it| Failure::file(&home.path(), &it))?;
+        std::fs::rename(retired(&home), &path).map_err(|it| Failure::file(&path, &it))?;
     }
-    let before = settings(&home)?;
-    let after = toml::Table::from_iter(before.clone().into_iter().chain(keys(wanted)));
-    if after != before {
-        replace_secret(&home.config_file(), after.to_string().as_bytes())?;
+    let (before, was_running, mut after) = (read_text(&path)?, home.runs(), settings(&home)?);
+    if describe(dir).is_none_or(|it| keys(&it) != keys(wanted)) {
+        after.retain(|key, _| !KEYS.contains(&key));
+        after.extend(keys(wanted));
+        replace_secret(&path, after.to_string().as_bytes())?;
     }
-    home.restart()
+    let Err(failure) = home.restart() else { return Ok(()) };
+    replace_secret(&path, before.as_bytes())?;
+    if was_running {
+        home.ensure_running()?;
+    }
+    Err(failure.hint(
+        "the portal keeps its earlier settings. Correct [member.portal], and apply the file again",
+    ))
 }
 
 /// The accounts and the settings stay, and a later file can bring the portal back.
@@ -55,7 +67,7 @@ fn retired(home: &Home) -> PathBuf {
     home.config_file().with_added_extension("retired")
 }
 
-fn keys(portal: &Portal) -> toml::Table {
+pub(super) fn keys(portal: &Portal) -> toml::Table {
     toml::Table::try_from(portal).expect("it was read from TOML")
 }
 

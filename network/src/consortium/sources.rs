@@ -57,20 +57,41 @@ pub(super) fn is_current(dir: &NetworkDir, wanted: &Ehr) -> bool {
         && service(dir, &wanted.name).is_ok_and(|it| Process::of_file(&it.pid_file()).is_some())
 }
 
+/// If it does not start, it gets its earlier settings back.
 pub(super) fn configure(commands: Commands<'_>, wanted: &Ehr) -> Outcome<()> {
-    let (dir, user, settings) = (commands.dir, wanted.user(), path(commands.dir, &wanted.name));
-    let service = service(dir, &wanted.name)?;
-    if load(&settings).as_ref() != Some(wanted) {
-        let role: &[&str] =
-            if dir.read()?.user(&user).is_ok() { &[] } else { &["--role", "practitioner"] };
-        commands.run(&[&["identity", "register", &user], role].concat())?;
-        end(&service)?;
-        replace_file(
-            &settings,
-            toml::to_string(wanted).expect("it was read from TOML").as_bytes(),
-        )?;
+    let (dir, user) = (commands.dir, wanted.user());
+    let earlier = load(&path(dir, &wanted.name));
+    if earlier.as_ref() == Some(wanted) {
+        return start(dir, &wanted.name);
     }
-    start(dir, &wanted.name)
+    let role: &[&str] =
+        if dir.read()?.user(&user).is_ok() { &[] } else { &["--role", "practitioner"] };
+    commands.run(&[&["identity", "register", &user], role].concat())?;
+    match restart_with(dir, wanted) {
+        Err(failure) if !failure.is_of_network() => {
+            earlier.iter().try_for_each(|it| restart_with(dir, it))?;
+            let hint = format!(
+                "{}. Give options in `options` of [[member.ehr]]. Earlier settings stay in force",
+                failure.what_to_do()
+            );
+            Err(failure.hint(hint))
+        }
+        outcome => outcome,
+    }
+}
+
+fn restart_with(dir: &NetworkDir, ehr: &Ehr) -> Outcome<()> {
+    end(&service(dir, &ehr.name)?)?;
+    replace_file(
+        &path(dir, &ehr.name),
+        toml::to_string(ehr).expect("it was read from TOML").as_bytes(),
+    )?;
+    start(dir, &ehr.name)
+}
+
+/// Whether a consortium file says that this service must run.
+pub(crate) fn is_configured(dir: &NetworkDir, service: &str) -> bool {
+    service.strip_prefix("sync-").is_some_and(|name| path(dir, name).exists())
 }
 
 pub(super) fn retire(dir: &NetworkDir, name: &str) -> Outcome<()> {

@@ -40,7 +40,9 @@ pub(crate) fn status(dir: &NetworkDir, file: &NetworkFile) -> Vec<ServiceStatus>
 fn ask(service: &Service, pid_file: &Path) -> ServiceStatus {
     let (process, address) = (Process::of_file(pid_file), service.address());
     // A synchronisation that was started by hand may have been stopped on purpose.
-    let should_run = service.role == PORTAL || supervisor::manages(pid_file);
+    let should_run = service.role == PORTAL
+        || supervisor::manages(pid_file)
+        || crate::consortium::sources::is_configured(&service.dir, &service.name);
     let (health, problem) = match process.map(|_| address.map(bringup::service_healthy)) {
         None if should_run => ("down", Some("does not run".to_owned())),
         None => ("stopped", None),

@@ -45,10 +45,12 @@ fn a_mistyped_or_contradictory_file_is_refused_with_its_line() {
             "only a hospital with",
         ),
         ("orderer = true", "orderer = false", "circles =", "must run an orderer"),
-        ("years = 10", "years = 1000", "[[retention]]", "100 years"),
-        ("12h", "daily", "[backups]", "duration"),
-        ("options = []", r#"options = ["--evry", "5"]"#, "[[member.ehr]]", "--evry"),
-        ("/srv/ehr-export", "https://a:b@ehr.example", "[[member.ehr]]", "password"),
+        ("years = 10", "years = 1000", "years =", "100 years"),
+        ("12h", "daily", "every =", "duration"),
+        ("options = []", r#"options = ["--evry", "5"]"#, "options =", "--evry"),
+        ("/srv/ehr-export", "https://a:b@ehr.example", "source =", "password"),
+        ("/srv/ehr-export", "/no/such/export", "source =", "no such directory"),
+        (":8080", ":7051", "listen =", "own nine ports"),
     ] {
         let text = TEMPLATE.replacen(right, wrong, 1);
         let number = 1 + text.lines().position(|it| it.contains(line)).unwrap();

@@ -37,7 +37,10 @@ pub(super) fn keep(play: &mut Play<'_>) -> Result<(), String> {
         .call("governance:GetPolicies", |_| args!["", "10"])?;
     play.by("patient")
         .public("policies hold for everybody")
-        .call("governance:GetJurisdiction", |_| args!["HospitalAMSP"])?;
+        .call("governance:GetSettings", |c| args![c.org("hospital-admin")])?;
+    play.by("hospital-admin")
+        .public("each organisation sets its own")
+        .call("governance:SetRevision", |_| args!["2"])?;
     play.by("hospital-admin").org().call("records:SetRetention", |c| {
         args![json!({"record": c.id("record"), "kind": "imaging"})]
     })?;

@@ -8,7 +8,7 @@ use carecord_health::audit::Entry;
 const UNLOGGED: &[(&str, &str)] = &[
     // These concern organisations and staff, and no one patient.
     ("audit", "ApproveMandate NameRegulator"),
-    ("governance", "SetRetentionPolicy SetSeat StartCampaign EndCampaign"),
+    ("governance", "SetRetentionPolicy SetSeat SetRevision StartCampaign EndCampaign"),
     ("homes", "Agree ReplaceWitness FinishReplacement Post"),
     (
         "identity",

@@ -3,6 +3,7 @@
 //! | key | value |
 //! |---|---|
 //! | `seat` msp | the [`crate::governance::Jurisdiction`] of an organisation |
+//! | `filerevision` msp | its revision of the consortium file |
 //! | `keepfor` jurisdiction, kind, since | [`crate::governance::RetentionPolicy`] |
 //! | `campaign` id | [`crate::governance::Campaign`] |
 //! | `goal` campaign, patient | [`crate::governance::Attestation`] |
@@ -19,6 +20,10 @@ pub(crate) const RETENTION_POLICY: &str = "keepfor";
 
 pub(crate) fn seat(msp: &MspId) -> String {
     build("seat", &[msp.as_str()])
+}
+
+pub(crate) fn revision(msp: &MspId) -> String {
+    build("filerevision", &[msp.as_str()])
 }
 
 pub(crate) fn retention_policy(place: &Jurisdiction, kind: RecordKind, since: i64) -> String {

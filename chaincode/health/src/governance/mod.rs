@@ -4,6 +4,7 @@ mod campaigns;
 mod keys;
 mod permissions;
 mod policies;
+mod settings;
 mod words;
 
 use carecord_chaincode::{Contract, Function, codes};
@@ -17,9 +18,9 @@ pub use campaigns::{
 pub use permissions::{Origin, Permission, Permissions};
 pub(crate) use policies::for_record;
 pub use policies::{
-    Jurisdiction, NewRetentionPolicy, OF_AGE, OrgJurisdiction, RecordKind, RetentionPolicy, Seat,
-    YEARS_MAX,
+    Jurisdiction, NewRetentionPolicy, OF_AGE, RecordKind, RetentionPolicy, Seat, YEARS_MAX,
 };
+pub use settings::OrgSettings;
 
 const ADMIN: &[&str] = &["hospital-admin"];
 const PATIENT: &[&str] = &["patient"];
@@ -32,7 +33,7 @@ pub(crate) fn contract() -> Contract {
         "governance",
         "retention policies, jurisdictions, reward campaigns and a patient's overview of permissions",
     );
-    campaigning(retention(contract)).function(
+    campaigning(operating(retention(contract))).function(
         Function::evaluate(
             "Permissions",
             "lists every permission that the calling patient has given",
@@ -96,6 +97,16 @@ fn campaigning(contract: Contract) -> Contract {
         )
 }
 
+fn operating(contract: Contract) -> Contract {
+    let get = "returns an organisation's jurisdiction and its revision of the consortium file";
+    let set = "records which revision of the consortium file the caller's organisation has applied";
+    contract.function(Function::evaluate("GetSettings", get, &["org"], settings::get)).function(
+        Function::submit("SetRevision", set, &["revision"], settings::set_revision)
+            .roles(ADMIN)
+            .errors(&[ORG]),
+    )
+}
+
 fn retention(contract: Contract) -> Contract {
     contract
         .function(
@@ -120,7 +131,6 @@ fn retention(contract: Contract) -> Contract {
             .errors(&[ORG, ABSENT, TAKEN, STATE])
             .events(&[GOVERNANCE_CHANGED]),
         )
-        .function(Function::evaluate("GetJurisdiction", "returns the jurisdiction whose retention policies apply to an organisation", &["org"], policies::jurisdiction))
         .function(
             Function::evaluate(
                 "GetPolicies",

@@ -66,14 +66,6 @@ json_object! {
     }
 }
 
-json_object! {
-    /// The law under which an organisation keeps its records.
-    pub struct OrgJurisdiction {
-        /// Absent if none was set.
-        pub jurisdiction: Option<Jurisdiction>,
-    }
-}
-
 // === impl RetentionPolicy ===
 
 impl RetentionPolicy {
@@ -136,14 +128,6 @@ pub(super) fn seat(context: &mut Context<'_>, seat: Seat) -> Result<Motion, Cont
     }
     announce(context, &motion)?;
     Ok(motion)
-}
-
-/// `GetJurisdiction(org)`.
-pub(super) fn jurisdiction(
-    context: &mut Context<'_>,
-    org: MspId,
-) -> Result<OrgJurisdiction, ContractError> {
-    Ok(OrgJurisdiction { jurisdiction: context.get(&keys::seat(&org))? })
 }
 
 /// `GetPolicies(after, limit)`: all that hold or held.

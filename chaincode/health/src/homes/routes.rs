@@ -67,7 +67,7 @@ pub(super) const ROUTES: &[(&str, Route, &str)] = &[
     ("consent", Object("emergency", at(0, "")), "ReviewBreakGlass GetEmergency"),
     ("consent", All(Some(0)), "ListReferrals ListForMe AwaitingReview"),
     ("governance", Main, "SetRetentionPolicy SetSeat GetPolicies StartCampaign AttestGoal"),
-    ("governance", Main, "GetJurisdiction ClaimReward EndCampaign Campaign"),
+    ("governance", Main, "GetSettings SetRevision ClaimReward EndCampaign Campaign"),
     ("governance", Own, "Permissions"),
     ("homes", Main, "Agree List ListAll Residents ReplaceWitness FinishReplacement Post Notices"),
     ("homes", Any, "RegisterPatient ChannelOf Find"),

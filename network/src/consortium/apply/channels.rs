@@ -100,6 +100,12 @@ impl Run<'_> {
         let session = Session::open(self.dir.root())?;
         let serving =
             members::heights(&session, session.file().channel(Some(charter.channel()))?).await;
+        // A restored host needs the circle as it is now. A new circle has nobody to ask yet.
+        let (entry, admin) =
+            (session.file().channel(Some(charter.channel()))?, session.file().reader("")?);
+        let history = Box::pin(configuring::history(&session, entry, admin)).await;
+        let charter = &history
+            .map_or_else(|_| charter.clone(), |it| Charter::new(it, charter.chaincodes.clone()));
         let mut awaited: Vec<Failure> = Vec::new();
         for member in charter.members() {
             let trust = Trust::Member(session.file().organisation(&member.name)?);

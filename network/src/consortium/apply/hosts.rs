@@ -81,6 +81,8 @@ impl Run<'_> {
             }
         }
         self.operator.forget(&what);
-        Err(waiting(format!("this host has not been given {what}")))
+        Err(waiting(format!(
+            "{first} offers nothing for the given passphrase. It is wrong, or has not been shown yet"
+        )))
     }
 }

@@ -50,6 +50,9 @@ impl Run<'_> {
 fn carried(motion: Outcome<Motion>) -> Outcome<()> {
     match motion {
         Ok(motion) if motion.done => Ok(()),
+        Err(failure) if failure.cause().contains("ENDORSEMENT_POLICY_FAILURE") => {
+            Err(waiting("another member is signing it"))
+        }
         Err(failure) if !failure.is(STATE) => Err(failure),
         _ => Err(waiting("a second member must apply the same file")),
     }

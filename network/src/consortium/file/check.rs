@@ -137,11 +137,18 @@ impl Consortium {
 
     fn services(&self, member: &Member) -> Outcome<()> {
         if let Some(at) = &member.portal {
-            let (portal, is_proxied) = (at.get_ref(), at.get_ref().behind_proxy == Some(true));
+            let (portal, is_proxied) = (at.get_ref(), at.get_ref().behind_proxy);
+            let host = member.first_host();
+            let is_taken = (host.first_port..=host.exchange_port()).contains(&portal.listen.port());
+            self.require(
+                !is_taken,
+                &self.key(at, "listen"),
+                "this is one of the host's own nine ports",
+            )?;
             let is_safe = is_proxied || portal.tls.is_some() || portal.listen.ip().is_loopback();
             self.require(
                 is_safe,
-                at,
+                &self.key(at, "listen"),
                 "a portal that other machines reach needs `tls` or `behind_proxy`",
             )?;
             self.require(
@@ -164,7 +171,7 @@ impl Consortium {
                 .is_ok_and(|it| it.scheme().starts_with("http") && it.password().is_none());
             self.require(
                 is_server || ehr.source.starts_with('/'),
-                at,
+                &self.key(at, "source"),
                 "`source` is a URL without a password, or an absolute path",
             )?;
         }
@@ -181,7 +188,7 @@ impl Consortium {
         self.retention.iter().try_for_each(|it| {
             self.require(
                 it.get_ref().years.max(it.get_ref().minors_until) <= YEARS_MAX,
-                it,
+                &self.key(it, "years"),
                 "a period has at most 100 years",
             )
         })
@@ -192,8 +199,16 @@ impl Consortium {
             let backups = at.get_ref();
             let is_interval =
                 parse_nanos(&backups.every).unwrap_or(0) / 1_000_000_000 >= INTERVAL_MIN_S;
-            self.require(is_interval, at, "`every` is a duration such as 90m or 12h")?;
-            self.require(backups.keep > 0, at, "at least one backup must be kept")?;
+            self.require(
+                is_interval,
+                &self.key(at, "every"),
+                "`every` is a duration such as 90m or 12h",
+            )?;
+            self.require(
+                backups.keep > 0,
+                &self.key(at, "keep"),
+                "at least one backup must be kept",
+            )?;
             let mut paths = backups.passphrase_file.iter().chain([&backups.to]);
             self.require(
                 paths.all(|it| it.is_absolute()),

@@ -26,7 +26,8 @@ function showStatus(me, show, status) {
     available,
     unavailable ||
       h("p", {}, t("We text {phone} at most four times a day, and also after emergency access.", { phone })),
-    status.refused && h("p", {}, t("Our last text could not be sent. Check your number. If you replied STOP, reply START.")),
+    status.refused &&
+      h("p", {}, t("Our last text could not be sent. Check your number. If you replied STOP, reply START.")),
     actions(available && button(t("Change number"), askNumber), button(t("Turn off and delete my number"), turnOff)),
   );
 }
@@ -44,7 +45,12 @@ function showNumberForm(me, show, status) {
   const sending = form(fields, t("Send code"), async (typed) => {
     const sent = await me
       .ask("register", { phone: typed.text("phone"), language })
-      .catch(explained("CR-POR-001", t("We cannot text this number. Start it with + and the country code. If you replied STOP, reply START.")));
+      .catch(
+        explained(
+          "CR-POR-001",
+          t("We cannot text this number. Start it with + and the country code. If you replied STOP, reply START."),
+        ),
+      );
     showCodeForm(me, show, status, sent);
   });
   show(Boolean(status.phone), sending, actions(button(t("Cancel"), () => showStatus(me, show, status))));

@@ -22,8 +22,8 @@ export const FUNCTIONS = {
     evaluate: "Check Explain MayMessage GetReferral ListReferrals ListRequests ListLinks GetEmergency AwaitingReview Custodians EmergencyUses Overdue Recipients RecipientsOf ListMine ListForMe",
   },
   governance: {
-    submit: "SetRetentionPolicy SetSeat StartCampaign AttestGoal ClaimReward EndCampaign",
-    evaluate: "GetJurisdiction GetPolicies Campaign Permissions",
+    submit: "SetRetentionPolicy SetSeat SetRevision StartCampaign AttestGoal ClaimReward EndCampaign",
+    evaluate: "GetPolicies GetSettings Campaign Permissions",
   },
   homes: {
     submit: "Agree RegisterPatient ReplaceWitness FinishReplacement Post",

@@ -428,10 +428,12 @@ export interface Contracts {
     setRetentionPolicy(policy: NewRetentionPolicy): Promise<Motion>;
     /** Sets an organisation's jurisdiction, once two organisations have submitted the same values. For hospital-admin. */
     setSeat(seat: Seat): Promise<Motion>;
-    /** Returns the jurisdiction whose retention policies apply to an organisation. For any member. */
-    getJurisdiction(org: string): Promise<OrgJurisdiction>;
     /** Lists the retention policies, by jurisdiction, kind and age. For any member. */
     getPolicies(after: string, limit: number): Promise<Page<RetentionPolicy>>;
+    /** Returns an organisation's jurisdiction and its revision of the consortium file. For any member. */
+    getSettings(org: string): Promise<OrgSettings>;
+    /** Records which revision of the consortium file the caller's organisation has applied. For hospital-admin. */
+    setRevision(revision: number): Promise<void>;
     /** Starts a campaign and escrows its rewards for patients who reach a goal. For insurer, researcher. */
     startCampaign(campaign: NewCampaign): Promise<Campaign>;
     /** Attests that a patient has reached a campaign's goal. For practitioner, device. */
@@ -2034,8 +2036,9 @@ export type Org = {
   msp: string;
   registered: number;
 };
-export type OrgJurisdiction = {
+export type OrgSettings = {
   jurisdiction?: string | null;
+  revision?: number | null;
 };
 export type Outcome = {
   claim: string;

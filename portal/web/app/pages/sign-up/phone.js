@@ -53,7 +53,12 @@ export function codeStep(flow) {
 async function sendCode({ portal, draft }, phone, country) {
   const sent = await portal
     .sendCode(phone, { country, language: document.documentElement.lang })
-    .catch(explained("CR-POR-001", t("We cannot text this number. Check the number and the country. If you replied STOP, reply START.")));
+    .catch(
+      explained(
+        "CR-POR-001",
+        t("We cannot text this number. Check the number and the country. If you replied STOP, reply START."),
+      ),
+    );
   await saveDraft(draft, { ...sent, country, reference: undefined });
 }
 

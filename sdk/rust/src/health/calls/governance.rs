@@ -21,18 +21,26 @@ pub fn set_seat(seat: &model::governance::Seat) -> Call<model::motion::Motion> {
     Call::submit("governance:SetSeat", vec![encode(seat)])
 }
 
-/// Returns the jurisdiction whose retention policies apply to an organisation.
-///
-/// The call evaluates `governance:GetJurisdiction`.
-pub fn get_jurisdiction(org: &model::ids::MspId) -> Call<model::governance::OrgJurisdiction> {
-    Call::evaluate("governance:GetJurisdiction", vec![encode(org)])
-}
-
 /// Lists the retention policies, by jurisdiction, kind and age.
 ///
 /// The call evaluates `governance:GetPolicies`.
 pub fn get_policies(after: &str, limit: u32) -> Call<model::page::Page<model::governance::RetentionPolicy>> {
     Call::evaluate("governance:GetPolicies", vec![encode(after), encode(limit)])
+}
+
+/// Returns an organisation's jurisdiction and its revision of the consortium file.
+///
+/// The call evaluates `governance:GetSettings`.
+pub fn get_settings(org: &model::ids::MspId) -> Call<model::governance::OrgSettings> {
+    Call::evaluate("governance:GetSettings", vec![encode(org)])
+}
+
+/// Records which revision of the consortium file the caller's organisation has applied.
+///
+/// Roles: `hospital-admin`.
+/// The call submits `governance:SetRevision`.
+pub fn set_revision(revision: u32) -> Call<()> {
+    Call::submit("governance:SetRevision", vec![encode(revision)])
 }
 
 /// Starts a campaign and escrows its rewards for patients who reach a goal.
