@@ -120,7 +120,11 @@ impl Job {
         let parent = std::path::absolute(&self.parent)
             .map_err(|error| Failure::file(&self.parent, &error))?;
         let now = now_unix_s();
-        let name = format!("{name}-{now}");
+        // Two hosts of one organisation can back up to the same place in the same second.
+        let name = self
+            .schedule
+            .iter()
+            .fold(format!("{name}-{now}"), |name, id| format!("{name}-{id:.8}"));
         let folder = parent.join(&name);
         if folder.exists() {
             return Err(Failure::new(Code::BackupPlace, "this directory already exists")

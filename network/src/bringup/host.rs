@@ -4,7 +4,6 @@
 
 use std::fs::File;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
-use std::os::unix::fs::DirBuilderExt;
 
 use super::genesis::Parts;
 use super::ports::Addresses;
@@ -125,8 +124,7 @@ pub(crate) fn begin(dir: &NetworkDir) -> Outcome<File> {
     if !path.exists() {
         init::refuse_old_folder(dir)?;
     }
-    let made = std::fs::DirBuilder::new().recursive(true).mode(0o700).create(dir.root());
-    made.map_err(|error| Failure::file(dir.root(), &error))?;
+    crate::state::private_dir(dir.root())?;
     let mark = File::create(&path).and_then(|mark| mark.lock().map(|()| mark));
     let mark = mark.map_err(|error| Failure::file(&path, &error))?;
     if dir.has_network() {

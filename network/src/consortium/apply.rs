@@ -215,8 +215,12 @@ impl<'a> Run<'a> {
             marker.iter().try_for_each(|it| progress.begin(it))?;
             step.consequences(self.own).into_iter().try_for_each(|it| progress.begin(it))?;
         }
-        self.attempt(step, seen)?;
-        marker.iter().try_for_each(|it| progress.finish(it))
+        let outcome = self.attempt(step, seen);
+        // A portal that fails has its earlier settings back.
+        if outcome.is_ok() || matches!(step, Step::Portal(..)) {
+            marker.iter().try_for_each(|it| progress.finish(it))?;
+        }
+        outcome
     }
 
     fn attempt(&mut self, step: &Step<'a>, seen: &Observed) -> Outcome<()> {

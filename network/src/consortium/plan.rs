@@ -260,7 +260,8 @@ impl fmt::Display for Step<'_> {
                 write!(f, "set the jurisdiction of {} to {code}", member.name())
             }
             Self::Retention(Retention { jurisdiction, kind, years, minors_until }) => {
-                write!(f, "retain {} records in {jurisdiction} for {years} years", kind.as_str())?;
+                let unit = if *years == 1 { "year" } else { "years" };
+                write!(f, "retain {} records in {jurisdiction} for {years} {unit}", kind.as_str())?;
                 if *minors_until > 0 {
                     write!(f, ", and those of minors until the age of {minors_until}")
                 } else {

@@ -160,7 +160,32 @@ export async function staffPasskey(stage) {
   await close(doctor, registrar);
 }
 
+/** Makes the page's provider give the PRF only when a passkey is created, or only when it is used. */
+function withholdPrf(atCreation) {
+  const { prototype } = PublicKeyCredential;
+  window.realResults ??= prototype.getClientExtensionResults;
+  prototype.getClientExtensionResults = function () {
+    const isCreation = this.response instanceof AuthenticatorAttestationResponse;
+    return isCreation === atCreation ? {} : window.realResults.call(this);
+  };
+}
+
+async function withPartialPrf(stage) {
+  const patient = await withAuthenticator(stage);
+  await patient.page.evaluate(() => sessionStorage.setItem("return-to", "#/account"));
+  await signUp(patient, "+447700900319", { name: "Trial Patient Np3" });
+  await patient.sees("This session");
+  await patient.page.evaluate(withholdPrf, false);
+  await patient.click("Add a passkey");
+  await patient.sees("This passkey cannot encrypt data");
+  await patient.page.evaluate(withholdPrf, true);
+  await patient.click("Add a passkey");
+  await patient.sees("Remove passkey");
+  await close(patient);
+}
+
 export async function withoutPrf(stage) {
+  await withPartialPrf(stage);
   const patient = await withAuthenticator(stage, { hasPrf: false });
   await patient.page.evaluate(() => sessionStorage.setItem("return-to", "#/account"));
   await signUp(patient, "+447700900313", { name: "Trial Patient Np2" });

@@ -61,6 +61,9 @@ impl Run<'_> {
             {
                 "unless it has one".to_owned()
             }
+            Step::Retention(_) | Step::Jurisdiction(..) if seen.members.is_empty() => {
+                "unless that is in force".to_owned()
+            }
             Step::Admit(member) if *member.orderer.get_ref() => {
                 let count = 1 + seen.members.values().filter(|it| it.orders).count();
                 format!("with orderer number {count}; three or five are best")

@@ -74,7 +74,8 @@ impl Run<'_> {
     async fn fetch_export(&mut self) -> Outcome<Export> {
         let first = self.own.member.first_host();
         let what = format!("the secret passphrase that {first} shows for this host");
-        self.exchange.reach(first, Trust::Unknown).await?;
+        let reached = self.exchange.reach(first, Trust::Unknown).await;
+        reached.map_err(|it| waiting(format!("{}. If it has nothing to do, it still lists a lost host of this name: see `carecord peer remove`", it.cause())))?;
         for words in self.operator.words(&what)? {
             if let Ok(sealed) = self.exchange.fetch(first, Trust::Unknown, &hashed(&words)).await {
                 return Export::open(first.name.as_ref(), &sealed, &words);

@@ -78,7 +78,7 @@ impl Run<'_> {
         let file = dir.read()?;
         let first = vec![Current::first(configuring::genesis(file.channel(None)?)?)?];
         // No peer has run yet, so an interrupted run may not have told the nodes of the channel.
-        if file.nodes_of("peer").all(|it| !it.data_dir.exists()) {
+        if file.nodes_of("peer").all(|it| !it.data_dir.join(crate::snapshots::LEDGERS).exists()) {
             founding::start_on(dir, &[Charter::new(first.clone(), Vec::new())], output).await?;
         }
         if !self.exchange.offers(NETWORK) {

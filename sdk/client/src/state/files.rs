@@ -13,6 +13,7 @@ pub const INPUT_BYTES_MAX: u64 = 128 << 20;
 /// What a umask takes from is left to it.
 const PUBLIC_MODE: u32 = 0o666;
 const SECRET_MODE: u32 = 0o600;
+const OTHER_USERS: u32 = 0o077;
 /// What a file is called while it is written; nobody calls their own so.
 const DRAFT: &str = "carecord-draft";
 /// What lies here is written to, never replaced: `--out /dev/stdout`.
@@ -70,7 +71,11 @@ fn folder_of(path: &Path) -> &Path {
 /// Creates a directory if it is missing, and closes it to other users. A volume that another user owns keeps its mode.
 pub fn private_dir(path: &Path) -> Outcome<()> {
     std::fs::create_dir_all(path).map_err(|error| Failure::file(path, &error))?;
-    match std::fs::set_permissions(path, PermissionsExt::from_mode(0o700)) {
+    let mode = path.metadata().map_err(|error| Failure::file(path, &error))?.permissions().mode();
+    if mode & OTHER_USERS == 0 {
+        return Ok(());
+    }
+    match std::fs::set_permissions(path, PermissionsExt::from_mode(mode & !OTHER_USERS)) {
         Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Ok(()),
         changed => changed.map_err(|error| Failure::file(path, &error)),
     }
