@@ -51,7 +51,7 @@ async function turnOnTexts(patient) {
   await patient.click("Set up text messages");
   await patient.fill({ phone: "12" });
   await patient.click("Send code");
-  await patient.sees("Check the number");
+  await patient.sees("We cannot text this number");
   await patient.fill({ phone: "+44 7700 900871" });
   await patient.click("Send code");
   await patient.shot("notifications-code");
