@@ -90,7 +90,7 @@ mod tests {
         for line in ["Start:", "Operate:", "Develop:", "Health:", "Options:", "Usage: carecord"] {
             assert!(help.contains(line), "{line} is missing:\n{help}");
         }
-        assert!(help.contains("  demo      Start a network"), "{help}");
+        assert!(help.contains("  demo        Start a network"), "{help}");
         assert!(help.contains("--output"), "{help}");
     }
 }
