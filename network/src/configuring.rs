@@ -47,6 +47,7 @@ pub use files::Proposal;
 pub use follow::{everywhere, find, settle, settled};
 pub use join::{call, join_peer};
 pub use kept::{keep, tls_cas};
+pub(crate) use read::current_after_election;
 pub use read::{Current, current, follow, genesis, history, join_block};
 pub(crate) use revoke::{SUPERSEDED, UNSPECIFIED, crl_entries, revocation_list_with_reason};
 pub use revoke::{is_listed, lists, put_list, revocation_list};
@@ -99,7 +100,7 @@ async fn change_one(
         Failure::new(Code::ConfigSignatures, "no administrator is named to sign the update")
             .hint("name an administrator with --as")
     })?;
-    let current = current(session, channel, first).await?;
+    let current = current_after_election(session, channel, first).await?;
     let update = edited(&current, edit)?;
     let mut signatures = Vec::with_capacity(change.signers.len());
     for user in change.signers {

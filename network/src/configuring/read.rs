@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use carecord_blocks::verify::BlockVerifier;
 use carecord_channel::Bundle;
@@ -26,6 +26,9 @@ const FOLLOWING: Duration = Duration::from_secs(2);
 const CATCHING_UP: Duration = Duration::from_secs(20);
 /// After this long it also asks the organisation's next peer.
 const NEXT_PEER: Duration = Duration::from_millis(200);
+/// How long a change waits for a leader. Orderers deliver nothing during an election.
+const ELECTION: Duration = Duration::from_secs(20);
+const ELECTION_POLL: Duration = Duration::from_millis(250);
 
 /// A channel's configuration in force.
 #[derive(Debug, Clone)]
@@ -51,6 +54,26 @@ pub async fn current(
     let known = known(session, channel)?;
     let newer = after(session, channel, user, &known).await?;
     Ok(kept(session, channel, newer).unwrap_or(known))
+}
+
+/// The same for a change of the configuration, which an operator may well make just after the leader has failed.
+pub(crate) async fn current_after_election(
+    session: &Session,
+    channel: &ChannelEntry,
+    user: &UserEntry,
+) -> Outcome<Current> {
+    let deadline = Instant::now() + ELECTION;
+    loop {
+        match current(session, channel, user).await {
+            Err(failure) if is_absence(&failure) && Instant::now() < deadline => {
+                if crate::members::lack_of_orderers(session, channel).await.is_some() {
+                    return Err(failure);
+                }
+                tokio::time::sleep(ELECTION_POLL).await;
+            }
+            outcome => return outcome,
+        }
+    }
 }
 
 /// Every configuration that the channel has had, the first one first.

@@ -251,7 +251,7 @@ impl Target {
         let first = signers.first().ok_or_else(|| {
             Failure::new(Code::ConfigSignatures, "no administrator is named to sign")
         })?;
-        configuring::current(session, channel, first).await
+        configuring::current_after_election(session, channel, first).await
     }
 
     async fn remove(&self, name: &str) -> Outcome<Changed> {
