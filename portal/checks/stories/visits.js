@@ -183,5 +183,6 @@ async function requested(cast) {
   await doctor.click("Refund deposit");
   assert.equal(await balance(cast), "9940");
   await patient.click("Cancel request");
-  await patient.misses("Waiting for an offer");
+  // The page also redraws itself for the doctor's cancellation, which can end before this one does.
+  await patient.page.getByText("Waiting for an offer").waitFor({ state: "detached" });
 }
