@@ -1,0 +1,76 @@
+// How the resources reach sync: in two exports of each EHR, some of them late, and in no order.
+
+import { createHash } from "node:crypto";
+import { mkdirSync, utimesSync, writeFileSync } from "node:fs";
+import { referenceTo } from "./fhir.js";
+
+/** @import { Chance } from "./chance.js" */
+/** @typedef {import("./filing.js").Write & { pass: number }} Delivery */
+
+export const PASSES = [1, 2];
+
+/**
+ * In one history of three, each event may miss the first export, whatever its date.
+ * @param {import("./filing.js").Write[]} writes @param {Chance} dice @returns {Delivery[]}
+ */
+export function scheduled(writes, dice) {
+  const events = dice.happens(1 / 3) ? new Set(writes.map((it) => it.event)) : [];
+  const late = [...events].filter((it) => it && dice.happens(0.4));
+  return writes.map((it) => ({ ...it, pass: late.includes(it.event) ? 2 : 1 }));
+}
+
+/** Whether a delivery arrives after one about a later event of the same item. @param {Delivery} late @param {Delivery[]} all */
+export const isOvertaken = ({ pass, event }, all) =>
+  all.some((it) => it.pass < pass && it.event && it.event.item === event.item && it.event.day > event.day);
+
+/**
+ * The resources in an EHR's export. With version numbers, it has the versions that arrived last, even if they are older.
+ * @param {Delivery[]} deliveries @param {import("./fhir.js").Ehr} ehr @param {number} pass @returns {any[]}
+ */
+export function exportOf(deliveries, ehr, pass) {
+  const arrived = deliveries.filter((it) => it.ehr === ehr && it.pass <= pass);
+  const displaces = (other, it) =>
+    ehr.isVersioned ? other.pass > it.pass : arrived.indexOf(other) > arrived.indexOf(it);
+  return arrived
+    .filter((it) => !arrived.some((other) => other.resource.id === it.resource.id && displaces(other, it)))
+    .map((it) => it.resource);
+}
+
+/**
+ * Writes an export that sync takes at once, because it is not fresh.
+ * @param {string} directory @param {import("./fhir.js").Ehr} ehr @param {any[][]} charts @param {number} pass @param {Chance} dice
+ */
+export function writeExport(directory, ehr, charts, pass, dice) {
+  const shuffled = charts.map(dice.shuffled);
+  mkdirSync(directory, { recursive: true });
+  for (const [name, text] of ehr.hasDocuments ? shuffled.flatMap(documents) : filesByType(shuffled.flat())) {
+    writeFileSync(`${directory}/${name}`, text);
+    utimesSync(`${directory}/${name}`, pass, pass);
+  }
+}
+
+const filesByType = (resources) =>
+  [...new Set(resources.map((it) => it.resourceType))].map((type) => [
+    `${type}.ndjson`,
+    resources.map((it) => (it.resourceType === type ? `${JSON.stringify(it)}\n` : "")).join(""),
+  ]);
+
+/** A twin has a document of her own. Its Patient has the same id, as if made from the family name and date of birth. */
+function documents(resources, at) {
+  const isTwins = (it) => it.id.endsWith("-twin");
+  return [resources.filter((it) => !isTwins(it)), resources.filter(isTwins)]
+    .filter((it) => it.length > 0)
+    .map((own, person) => {
+      const entry = own.map((it) => ({
+        fullUrl: referenceTo(it).reference,
+        resource: { ...it, id: it.id.replace(/-twin$/, "") },
+      }));
+      return [`${at}-${person}.json`, JSON.stringify({ resourceType: "Bundle", type: "collection", entry }, withUrns)];
+    });
+}
+
+function withUrns(key, value) {
+  if (!["reference", "fullUrl"].includes(key) || value.startsWith("#")) return value;
+  const digest = createHash("sha256").update(value).digest("hex");
+  return digest.replace(/(.{8})(.{4})(.{3})(.{3})(.{12}).*/, "urn:uuid:$1-$2-4$3-8$4-$5");
+}
