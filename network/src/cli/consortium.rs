@@ -105,7 +105,8 @@ impl Apply {
         check_sync_options(&file)?;
         let own = identify(&file, dir, self.host)?;
         // A first plan can be read on any machine.
-        if own.is_first() && (dir.has_network() || !self.dry_run) {
+        if dir.has_network() || !self.dry_run {
+            check_backups(own, dir)?;
             check_export_directories(own)?;
         }
         let options = Options {
@@ -149,12 +150,32 @@ fn check_sync_options(file: &file::Consortium) -> Outcome<()> {
 
 fn check_export_directories(own: Own<'_>) -> Outcome<()> {
     let is_missing = |source: &Path| source.is_absolute() && !source.exists();
-    match own.member.ehr.iter().find(|it| is_missing(it.get_ref().source.as_ref())) {
+    match own
+        .member
+        .ehr
+        .iter()
+        .find(|it| own.is_first() && is_missing(it.get_ref().source.as_ref()))
+    {
         Some(ehr) => {
             Err(own.file.refuse(&own.file.key(ehr, "source"), "this host has no such directory"))
         }
         None => Ok(()),
     }
+}
+
+fn check_backups(own: Own<'_>, dir: &NetworkDir) -> Outcome<()> {
+    let Some(at) = own.backups_table() else { return Ok(()) };
+    let (backups, root) = (at.get_ref(), std::path::absolute(dir.root()).unwrap_or_default());
+    let (key, cause) = if backups.to.starts_with(root) {
+        ("to", "a backup inside the host's own directory is lost with it")
+    } else if backups.to.ancestors().any(Path::is_file) {
+        ("to", "this is no directory")
+    } else if backups.passphrase_file.as_ref().is_some_and(|it| !it.is_file()) {
+        ("passphrase_file", "this host has no such file")
+    } else {
+        return Ok(());
+    };
+    Err(own.file.refuse(&own.file.key(at, key), cause))
 }
 
 /// Finds this host in the file. An existing directory must be what the file says of it.

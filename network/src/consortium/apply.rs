@@ -85,7 +85,9 @@ impl<'a> Run<'a> {
     ) -> Outcome<Self> {
         let (dir, exchange) = (commands.dir, Exchange::new(own.file.digest()));
         let applied = Progress(dir).applied()?;
-        applied.iter().try_for_each(|it| conflicts::with_applied(own.file, it))?;
+        for earlier in applied.iter().chain(&Progress(dir).signed()?) {
+            conflicts::with_applied(own.file, earlier)?;
+        }
         let (submitted, awaited, failed) = Default::default();
         Ok(Self {
             own,
@@ -238,8 +240,10 @@ impl<'a> Run<'a> {
                 block_on(self.home(main, hospital, witnesses, seen))
             }
             Step::Circle(sides) => block_on(self.circle(main, *sides)),
-            Step::Jurisdiction(member, code) => block_on(self.set_jurisdiction(main, member, code)),
-            Step::Retention(period) => block_on(self.set_retention(main, period)),
+            Step::Jurisdiction(member, code) => {
+                block_on(self.set_jurisdiction(main, member, code, seen))
+            }
+            Step::Retention(period) => block_on(self.set_retention(main, period, seen)),
             Step::AddHost(_, host) => block_on(self.add_host(session, host, seen)),
             Step::RemoveHost(_, host) => {
                 block_on(further_host::remove(session, &host.peer_address())).map(drop)

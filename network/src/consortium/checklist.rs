@@ -70,6 +70,7 @@ fn consortium(seen: &Observed) -> Vec<Item> {
         seen.retention.iter().any(|it| {
             Some(&it.jurisdiction) == hospital.jurisdiction.as_ref()
                 && it.kind == RecordKind::Clinical
+                && it.years > 0
         })
     };
     let orderers = seen.members.values().filter(|it| it.orders).count();
@@ -172,6 +173,14 @@ fn backups(dir: &NetworkDir) -> Outcome<Vec<Item>> {
             "backups",
             !BackupStatus::of(dir).overdue,
             "the next backup is overdue. The peer's log gives the cause",
+        ),
+        item(
+            "backup passphrase",
+            read_text(&schedule.passphrase_file).is_ok_and(|it| !it.trim().is_empty()),
+            format!(
+                "put it back into {}. No backup is taken without it",
+                schedule.passphrase_file.display()
+            ),
         ),
         item(
             "backup disk",

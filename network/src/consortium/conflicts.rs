@@ -7,8 +7,10 @@ use crate::error::Outcome;
 
 const GET_CURRENT: &str =
     "get the current file, or compare this one with `carecord consortium describe`";
+/// A revision cannot be lowered again, so a larger step is taken for a typing error.
+const REVISION_STEP_MAX: u32 = 100;
 
-/// Compares the file with the one that this host applied last.
+/// Compares the file with one that this host has applied, or has begun to.
 pub(super) fn with_applied(file: &Consortium, applied: &Consortium) -> Outcome<()> {
     let last = applied.revision.get_ref();
     if file.revision.get_ref() < last {
@@ -31,6 +33,13 @@ pub(super) fn with_network(own: Own<'_>, seen: &Observed) -> Outcome<()> {
         let cause = format!("the file is out of date: the network has revision {newest}");
         return Err(file.refuse(&file.revision, cause).hint(GET_CURRENT));
     }
+    if !seen.members.is_empty()
+        && file.revision.get_ref().saturating_sub(seen.newest_revision()) > REVISION_STEP_MAX
+    {
+        let cause =
+            format!("the revision is far above the network's, which is {}", seen.newest_revision());
+        return Err(file.refuse(&file.revision, cause).hint("raise it by one for each change"));
+    }
     for member in &file.members {
         let mut others = seen.members.iter().filter(|(name, _)| *name != member.name());
         if let Some((name, _)) =
@@ -40,6 +49,8 @@ pub(super) fn with_network(own: Own<'_>, seen: &Observed) -> Outcome<()> {
                 format!("one of these hosts belongs to {name}, and a member cannot be renamed");
             return Err(file.refuse(&member.hosts, cause));
         }
+    }
+    for member in &file.members {
         let Some(known) = seen.members.get(member.name()) else { continue };
         fixed_properties(file, member, known)?;
         home(file, member, seen)?;

@@ -231,7 +231,11 @@ impl<'a> Own<'a> {
     }
 
     pub(crate) fn backups(self) -> Option<&'a Backups> {
-        self.member.backups.as_ref().or(self.file.backups.as_ref()).map(Spanned::get_ref)
+        self.backups_table().map(Spanned::get_ref)
+    }
+
+    pub(crate) fn backups_table(self) -> Option<&'a Spanned<Backups>> {
+        self.member.backups.as_ref().or(self.file.backups.as_ref())
     }
 
     pub(crate) fn monitoring(self) -> Option<&'a Monitoring> {

@@ -99,6 +99,11 @@ impl Observed {
         all.into_iter().nth_back(1).max(self.members.get(own).map(|it| it.revision)).unwrap_or(0)
     }
 
+    /// The newest revision of any member.
+    pub(super) fn newest_revision(&self) -> u32 {
+        self.members.values().map(|it| it.revision).max().unwrap_or(0)
+    }
+
     pub(super) fn has_joined(&self, member: &str) -> bool {
         self.members.get(member).is_some_and(|it| it.kind.is_some())
     }

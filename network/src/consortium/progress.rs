@@ -8,6 +8,7 @@ use crate::error::Outcome;
 use crate::state::{NetworkDir, read_text, remove_if_present, replace_file, replace_secret};
 
 const APPLIED: &str = "applied.toml";
+const SIGNED: &str = "signed.toml";
 pub(super) const BACKUP_PASSPHRASE: &str = "backup-passphrase";
 
 #[derive(Clone, Copy)]
@@ -20,7 +21,20 @@ impl Progress<'_> {
 
     /// The last file that was applied completely.
     pub(super) fn applied(self) -> Outcome<Option<Consortium>> {
-        let path = self.path(APPLIED);
+        self.read(APPLIED)
+    }
+
+    /// The last file of which this host has approved a part on the ledger.
+    pub(super) fn signed(self) -> Outcome<Option<Consortium>> {
+        self.read(SIGNED)
+    }
+
+    pub(super) fn set_signed(self, file: &Consortium) -> Outcome<()> {
+        replace_file(&self.path(SIGNED), file.text.as_bytes())
+    }
+
+    fn read(self, name: &str) -> Outcome<Option<Consortium>> {
+        let path = self.path(name);
         path.exists().then(|| Consortium::read(&path)).transpose()
     }
 

@@ -50,6 +50,7 @@ fn a_mistyped_or_contradictory_file_is_refused_with_its_line() {
         ("options = []", r#"options = ["--evry", "5"]"#, "options =", "--evry"),
         ("/srv/ehr-export", "https://a:b@ehr.example", "source =", "password"),
         ("/srv/ehr-export", "/no/such/export", "source =", "no such directory"),
+        ("/srv/carecord-backups", "/etc/passwd/backups", "/etc/passwd", "no directory"),
         (":8080", ":7051", "listen =", "own nine ports"),
     ] {
         let text = TEMPLATE.replacen(right, wrong, 1);

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use carecord_health::vocabulary::OrgKind;
+
 use super::Run;
 use crate::consortium::file::Own;
 use crate::consortium::observed::Observed;
@@ -48,6 +50,9 @@ impl Run<'_> {
     }
 
     fn remark(&self, step: &Step<'_>, seen: &Observed) -> Option<String> {
+        let is_insurer = |name: &str| {
+            self.own.file.member(name).is_some_and(|it| *it.kind.get_ref() == OrgKind::Insurer)
+        };
         Some(match step {
             _ if !step.concerns(self.own) => "other hosts do this".to_owned(),
             Step::Join if self.has_channel() => {
@@ -60,6 +65,9 @@ impl Run<'_> {
                     && hospital.name() != self.own.name() =>
             {
                 "unless it has one".to_owned()
+            }
+            Step::Home { witnesses, .. } if witnesses.iter().any(|it| is_insurer(it.as_str())) => {
+                "an insurer will see who opened whose record".to_owned()
             }
             Step::Retention(_) | Step::Jurisdiction(..) if seen.members.is_empty() => {
                 "unless that is in force".to_owned()
@@ -78,7 +86,10 @@ impl Run<'_> {
             Step::Jurisdiction(member, _) => {
                 format!("now: {}", seen.members.get(member.name())?.jurisdiction.as_ref()?)
             }
-            _ => format!("needs --remove {}", step.removes()?),
+            _ => format!(
+                "needs --remove {}",
+                step.removes().filter(|it| !self.options.removals.contains(it))?
+            ),
         })
     }
 }

@@ -10,6 +10,8 @@ use super::Run;
 use crate::clock::now_unix_s;
 use crate::consortium::exchange::hashed;
 use crate::consortium::file::{Member, Retention};
+use crate::consortium::observed::Observed;
+use crate::consortium::progress::Progress;
 use crate::consortium::waiting;
 use crate::error::Outcome;
 use crate::homes::Main;
@@ -22,28 +24,40 @@ impl Run<'_> {
         main: Main<'_>,
         member: &Member,
         code: &Jurisdiction,
+        seen: &Observed,
     ) -> Outcome<()> {
         let seat = Seat {
-            id: self.motion_id(member.name()),
+            id: self.begin_motion(member.name(), seen)?,
             org: main.msp_id(member.name())?,
             jurisdiction: code.clone(),
         };
         carried(main.call(self.own.name(), governance::set_seat(&seat)).await)
     }
 
-    pub(super) async fn set_retention(&self, main: Main<'_>, period: &Retention) -> Outcome<()> {
+    pub(super) async fn set_retention(
+        &self,
+        main: Main<'_>,
+        period: &Retention,
+        seen: &Observed,
+    ) -> Outcome<()> {
         let Retention { jurisdiction, kind, years, minors_until } = period.clone();
-        let id = self.motion_id(&format!("{jurisdiction} {}", kind.as_str()));
+        let id = self.begin_motion(&format!("{jurisdiction} {}", kind.as_str()), seen)?;
         let policy =
             NewRetentionPolicy { id, jurisdiction, kind, years, minors_until_age: minors_until };
         carried(main.call(self.own.name(), governance::set_retention_policy(&policy)).await)
     }
 
-    /// The same on every host that has this file. It changes daily, so an expired motion never blocks a later run.
-    fn motion_id(&self, subject: &str) -> Id {
+    /// The id is the same on every host that has this file. It changes daily, so an expired motion never blocks a later run.
+    ///
+    /// An approval cannot be withdrawn on the ledger. So this host corrects the file only under a new revision, and the
+    /// id changes as soon as any member records a revision above the file's.
+    fn begin_motion(&self, subject: &str, seen: &Observed) -> Outcome<Id> {
+        let file = self.own.file;
+        Progress(self.dir).set_signed(file)?;
+        let newest = seen.newest_revision().max(*file.revision.get_ref());
         let hash =
-            hashed(&format!("{} {subject} {}", self.own.file.digest(), now_unix_s() / DAY_SECONDS));
-        Id::new(&hash[..32]).expect("32 hex digits")
+            hashed(&format!("{} {subject} {newest} {}", file.digest(), now_unix_s() / DAY_SECONDS));
+        Ok(Id::new(&hash[..32]).expect("32 hex digits"))
     }
 }
 
