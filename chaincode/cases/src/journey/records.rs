@@ -58,6 +58,10 @@ pub(super) fn open(play: &mut Play<'_>) -> Result<(), String> {
     play.by("specialist").denies().call("consent:Check", record)?;
     play.by("specialist").call("records:Get", record)?;
     play.by("specialist").call("records:History", record)?;
+    play.by("specialist")
+        .public("each practitioner sets their own")
+        .call("records:SetFeed", |_| args!["Wards", "60"])?;
+    play.by("specialist").call("records:GetFeed", |c| args![c.id("record"), "Wards", "TREAT"])?;
     play.by("specialist").own().call("records:ListForMe", |_| args!["TREAT", "", "10"])?;
     Ok(())
 }

@@ -19,6 +19,7 @@ const UNLOGGED: &[(&str, &str)] = &[
     ("office", "Appoint Dismiss AddKeys"),
     ("passport", "NameIssuer EndIssuer Revoke"),
     ("questions", "OpenPool NameAnswerer Ask Answer"),
+    ("records", "SetFeed"),
     ("research", "PublishStudy Approve Suspend Settle Search AnswerSearch"),
     // These log only the running emergencies that they revoke.
     ("identity", "EndEmergency ApplyReview"),

@@ -3,7 +3,8 @@
 use carecord_chaincode::{Contract, Function, codes};
 
 use super::{
-    add, browse, custody, erase, holds, list, open, retention, status, transfer, withdraw, write,
+    add, browse, custody, erase, feeds, holds, list, open, retention, status, transfer, withdraw,
+    write,
 };
 use crate::{common_events::*, error::*};
 
@@ -16,7 +17,23 @@ const AUTHORITIES: &[&str] = &["hospital-admin", "regulator", "auditor"];
 /// The contract's declaration.
 pub(crate) fn contract() -> Contract {
     let contract = Contract::new("records", "encrypted records and access to them");
-    moving(permitting(withdrawing(keeping(reading(passing(opening(writing(contract))))))))
+    feeding(moving(permitting(withdrawing(keeping(reading(passing(opening(writing(contract)))))))))
+}
+
+fn feeding(contract: Contract) -> Contract {
+    let set = "records how long ago the caller last read a source system whole";
+    let get = "returns how current a record's source system is, to a caller who could open it";
+    contract
+        .function(
+            Function::submit("SetFeed", set, &["name", "ageSeconds"], feeds::set)
+                .roles(&["practitioner"])
+                .errors(&[PERSON]),
+        )
+        .function(
+            Function::evaluate("GetFeed", get, &["recordId", "name", "purpose"], feeds::get)
+                .roles(READERS)
+                .errors(&[PERSON, ABSENT]),
+        )
 }
 
 fn keeping(contract: Contract) -> Contract {

@@ -13,6 +13,7 @@
 //! | `retention` record | [`crate::records::Retention`] |
 //! | `legalhold` record, order | [`crate::records::LegalHold`] |
 //! | `datakey` id | [`crate::model::DataKey`], so that no data key serves two records |
+//! | `feed` writer, name | up to when that source system has been read |
 
 use crate::{
     ids::{Commitment, Id},
@@ -25,6 +26,10 @@ pub(crate) fn record(id: &Id) -> String {
 
 pub(crate) fn version(record: &Id, number: u64) -> String {
     build("version", &[record.as_str(), &padded(number)])
+}
+
+pub(crate) fn feed(writer: &Id, name: &str) -> String {
+    build("feed", &[writer.as_str(), name])
 }
 
 pub(crate) fn derived(source: &Id) -> String {

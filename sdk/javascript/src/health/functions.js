@@ -54,8 +54,8 @@ export const FUNCTIONS = {
     evaluate: "Pools Joined Members Get Mine",
   },
   records: {
-    submit: "Add AddVersion Hide Unhide Retract Open OpenAndGet OpenMine OpenMany Browse OpenToPass OpenMineToPass Erase Derive SetRetention Hold ReleaseHold Withdraw RequestWithdrawal GrantWrite RevokeWrite Transfer AcceptTransfer MoveOn",
-    evaluate: "Get History ListMine ListClosedTo ListForMe Tombstone Kept ListWritable Written ListWritten Authored ProveCustody",
+    submit: "Add AddVersion Hide Unhide Retract Open OpenAndGet OpenMine OpenMany Browse OpenToPass OpenMineToPass Erase Derive SetRetention Hold ReleaseHold Withdraw RequestWithdrawal GrantWrite RevokeWrite Transfer AcceptTransfer MoveOn SetFeed",
+    evaluate: "Get History ListMine ListClosedTo ListForMe Tombstone Kept ListWritable Written ListWritten Authored ProveCustody GetFeed",
   },
   research: {
     submit: "PublishStudy Approve Suspend Settle Offer Accept Decline Withdraw Contribute Search AnswerSearch",
@@ -76,7 +76,7 @@ export const FUNCTIONS = {
 };
 
 export const ROUTES = [
-  { route: {"by":"any"}, names: "appointments:PublishSlots appointments:Request appointments:FreezeBatch appointments:Stats appointments:OfferSlots homes:RegisterPatient homes:ChannelOf homes:Find identity:Orgs identity:Me identity:Get identity:Keys identity:Custodian identity:Emergency identity:ConfirmRecovery identity:Confirmations moves:Export moves:Freeze moves:Prepare moves:Imported moves:Import moves:Accept passport:Lapsed" },
+  { route: {"by":"any"}, names: "appointments:PublishSlots appointments:Request appointments:FreezeBatch appointments:Stats appointments:OfferSlots homes:RegisterPatient homes:ChannelOf homes:Find identity:Orgs identity:Me identity:Get identity:Keys identity:Custodian identity:Emergency identity:ConfirmRecovery identity:Confirmations moves:Export moves:Freeze moves:Prepare moves:Imported moves:Import moves:Accept passport:Lapsed records:SetFeed" },
   { route: {"argument":0,"by":"object","kind":"slot"}, names: "appointments:WithdrawSlot" },
   { route: {"argument":0,"by":"object","kind":"request"}, names: "appointments:Amend appointments:Cancel" },
   { route: {"argument":1,"by":"object","kind":"slot"}, names: "appointments:Claim appointments:ClaimBecause appointments:Book" },
@@ -88,7 +88,7 @@ export const ROUTES = [
   { route: {"bookmark":0,"by":"all"}, names: "audit:ListMyActs audit:ListMandates consent:ListReferrals consent:AwaitingReview consent:ListForMe records:ListWritable telemetry:ListOpenAlerts" },
   { route: {"argument":0,"bookmark":1,"by":"objectOrAll","kind":"mandate"}, names: "audit:ListForAuditor" },
   { route: {"argument":0,"by":"object","kind":"transaction"}, names: "audit:Get" },
-  { route: {"argument":0,"by":"object","kind":"record"}, names: "consent:Check consent:Custodians consent:RecipientsOf office:Open records:Retract records:Open records:OpenAndGet records:OpenToPass records:Get records:History records:Erase records:Derive records:Tombstone records:Hold records:ReleaseHold records:Withdraw records:RequestWithdrawal records:Authored records:ProveCustody" },
+  { route: {"argument":0,"by":"object","kind":"record"}, names: "consent:Check consent:Custodians consent:RecipientsOf office:Open records:Retract records:Open records:OpenAndGet records:OpenToPass records:Get records:History records:Erase records:Derive records:Tombstone records:Hold records:ReleaseHold records:Withdraw records:RequestWithdrawal records:Authored records:ProveCustody records:GetFeed" },
   { route: {"argument":0,"by":"patient"}, names: "consent:MayMessage consent:EndAccessFor consent:Recipients identity:ApproveGuardian identity:AcceptGuardian identity:EndGuardian identity:Guardians identity:StartRecovery identity:VoteRecovery identity:ApproveRecovery identity:GetRecovery identity:ConfirmPatient identity:UnconfirmPatient office:Records office:Reopen office:Account records:OpenMany records:Browse records:Written records:ListWritten" },
   { route: {"argument":0,"by":"object","field":"grant","kind":"grant"}, names: "consent:Refer" },
   { route: {"argument":0,"by":"object","kind":"referral"}, names: "consent:AcceptReferral consent:EndReferral consent:GetReferral" },

@@ -74,6 +74,10 @@ export interface Contracts {
     acceptTransfer(patientId: string): Promise<void>;
     /** Moves the next page of a patient's records and grants to their new home hospital. For hospital-admin. */
     moveOn(patientId: string, limit: number): Promise<Move>;
+    /** Records how long ago the caller last read a source system whole. For practitioner. */
+    setFeed(name: string, ageSeconds: number): Promise<void>;
+    /** Returns how current a record's source system is, to a caller who could open it. For patient, practitioner, insurer, researcher. */
+    getFeed(recordId: string, name: string, purpose: Purpose): Promise<Feed>;
   };
   consent: {
     /** Creates a grant that permits or denies access. For patient. */
@@ -1174,7 +1178,7 @@ export type ClaimStep = {
   version: number;
 };
 export type ClaimsReason = "late" | "excluded" | "notCovered" | "outside" | "unauthorised" | "covered" | "aboveAllowed" | "copay" | "deductible" | "coinsurance" | "maximum";
-export type ClaimsReason144 = "late" | "excluded" | "notCovered" | "outside" | "unauthorised" | "covered" | "aboveAllowed" | "copay" | "deductible" | "coinsurance" | "maximum" | "noCoverage" | "otherPlan" | "partlyCovered" | "duplicate" | "unitsExceeded" | "otherPayer" | "denied" | "voided" | "closed";
+export type ClaimsReason145 = "late" | "excluded" | "notCovered" | "outside" | "unauthorised" | "covered" | "aboveAllowed" | "copay" | "deductible" | "coinsurance" | "maximum" | "noCoverage" | "otherPlan" | "partlyCovered" | "duplicate" | "unitsExceeded" | "otherPayer" | "denied" | "voided" | "closed";
 export type ClaimsState = "submitted" | "pended" | "adjudicated" | "denied" | "appealed" | "reopened" | "voided" | "closed";
 export type Close = {
   pending?: boolean | null;
@@ -1359,7 +1363,7 @@ export type ExplainedLine = {
   authorisations: string[];
   deductibleCredit: number;
   from?: number | null;
-  reasons: ClaimsReason144[];
+  reasons: ClaimsReason145[];
   sequence: number;
   units: number;
   until?: number | null;
@@ -1376,6 +1380,10 @@ export type Fairness = {
   longestLeft: number;
   matched: number;
   requests: number;
+};
+export type Feed = {
+  ended: boolean;
+  read?: number | null;
 };
 export type FiledRecord = {
   hold?: LegalHold | null;
@@ -2342,7 +2350,7 @@ export type RemittanceLine = {
   number?: string | null;
   paidBefore: number;
   patient: string;
-  reasons: ClaimsReason144[];
+  reasons: ClaimsReason145[];
   state: ClaimsState;
   totals: ClaimAmounts;
 };

@@ -10,6 +10,7 @@ const STAYING: &[&str] = &[
     "provider verification contact reached emrole moving issuer revoked",
     // These describe a channel or its staff.
     "audit emuse home homes homeof homenotice consenthashes withdrawalrequest office officerequest",
+    "feed",
     "move moved moveended moveapproval movefrom moveproof movemark movemarks imported aftermove",
     // Circles.
     "accessendseen homeend guardiancopy mainepoch",

@@ -291,3 +291,19 @@ pub fn accept_transfer(patient_id: &model::ids::Id) -> Call<()> {
 pub fn move_on(patient_id: &model::ids::Id, limit: u32) -> Call<model::records::Move> {
     Call::submit("records:MoveOn", vec![encode(patient_id), encode(limit)])
 }
+
+/// Records how long ago the caller last read a source system whole.
+///
+/// Roles: `practitioner`.
+/// The call submits `records:SetFeed`.
+pub fn set_feed(name: &model::records::FeedName, age_seconds: u32) -> Call<()> {
+    Call::submit("records:SetFeed", vec![encode(name), encode(age_seconds)])
+}
+
+/// Returns how current a record's source system is, to a caller who could open it.
+///
+/// Roles: `patient`, `practitioner`, `insurer`, `researcher`.
+/// The call evaluates `records:GetFeed`.
+pub fn get_feed(record_id: &model::ids::Id, name: &model::records::FeedName, purpose: &model::vocabulary::Purpose) -> Call<model::records::Feed> {
+    Call::evaluate("records:GetFeed", vec![encode(record_id), encode(name), encode(purpose)])
+}
