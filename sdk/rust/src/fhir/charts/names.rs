@@ -40,6 +40,11 @@ impl Names {
             numbers: items(&resource["identifier"]).iter().filter_map(number).collect(),
         }
     }
+
+    /// The server in the reference to its Patient. Empty if that reference is relative.
+    pub(super) fn server(&self) -> Option<&str> {
+        self.about.iter().find_map(|it| Some(it.rsplit_once("Patient/")?.0))
+    }
 }
 
 /// Who comes to an appointment: patients, and others who are nobody's.
@@ -81,7 +86,7 @@ fn direct(field: &Value) -> Vec<String> {
     named.map(str::to_owned).collect()
 }
 
-fn items(field: &Value) -> &[Value] {
+pub(super) fn items(field: &Value) -> &[Value] {
     field.as_array().map_or_else(|| std::slice::from_ref(field), Vec::as_slice)
 }
 

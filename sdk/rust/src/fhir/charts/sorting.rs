@@ -81,6 +81,7 @@ impl<'a> Sorting<'a> {
     pub(super) fn done(mut self) -> (Vec<Chart<'a>>, Vec<LeftOut>) {
         self.patients();
         self.decide(|names| &names.about, true);
+        self.drop_other_servers();
         self.decide(|names| &names.through, false);
         self.beside();
         self.rest();
@@ -135,6 +136,27 @@ impl<'a> Sorting<'a> {
             decided.push((number, place));
         }
         decided.into_iter().for_each(|(number, place)| self.sheets[number].place = place);
+    }
+
+    /// A Patient without an address answers to `Patient/1` of any server. If references disagree on the server, only
+    /// the relative ones are certain.
+    fn drop_other_servers(&mut self) {
+        let mut servers = BTreeMap::<usize, BTreeSet<String>>::new();
+        for sheet in &self.sheets {
+            if let (Place::Of(chart), Some(server)) = (&sheet.place, sheet.names.server())
+                && self.sheets[self.patients[*chart]].resource.server().is_none()
+            {
+                servers.entry(*chart).or_default().insert(server.to_owned());
+            }
+        }
+        for sheet in &mut self.sheets {
+            if let Place::Of(chart) = &sheet.place
+                && servers.get(chart).is_some_and(|it| it.len() > 1)
+                && sheet.names.server().is_some_and(|it| !it.is_empty())
+            {
+                sheet.place = Place::Out("about a patient who may be another server's".to_owned());
+            }
+        }
     }
 
     /// Puts what nobody owns beside everything that refers to it.

@@ -197,3 +197,45 @@ fn each_resource_knows_its_encounter() {
     let encounters = charts[0].resources.iter().map(|charted| Some(charted.encounter?.id));
     assert_eq!(encounters.collect::<Vec<_>>(), [None, Some("e"), Some("e")]);
 }
+
+#[test]
+fn twins_with_one_id_are_two_people() {
+    let twin = |given: &str, rest: &str| {
+        let name = format!(r#""name":[{{"family":"Able","given":["{given}"]}}]"#);
+        let patient = format!(
+            r#"{{"resourceType":"Patient","id":"1","birthDate":"2020-01-01",{name}{rest}}}"#
+        );
+        format!(r#"{{"entry":[{{"fullUrl":"https://a.example/Patient/1","resource":{patient}}}]}}"#)
+    };
+    let numbers = |own: &str| {
+        format!(
+            r#","identifier":[{{"system":"mrn","value":"{own}"}},{{"system":"fund","value":"7"}}]"#
+        )
+    };
+    let charts = |one: &str, other: &str| sorted(&[("a.json", one), ("b.json", other)]).len();
+    assert_eq!(charts(&twin("Ida", &numbers("100")), &twin("Ida", &numbers("101"))), 2);
+    let [ida, vera] =
+        ["Ida", "Vera"].map(|it| twin(it, "").replace("https://a.example/Patient/", "x"));
+    assert_eq!(charts(&ida, &vera), 2);
+    let renumbered = ["1", "2"]
+        .map(|it| twin("Ida", &format!(r#"{},"meta":{{"versionId":"{it}"}}"#, numbers(it))));
+    assert_eq!(charts(&renumbered[0], &renumbered[1]), 1);
+}
+
+#[test]
+fn another_servers_patient_is_not_taken_for_the_one_with_the_same_id() {
+    let about = |id: &str, server: &str| {
+        format!(
+            r#"{{"resourceType":"Flag","id":"{id}","subject":{{"reference":"{server}Patient/1"}}}}"#
+        )
+    };
+    let (own, foreign) = (about("own", ""), about("far", "https://b.example/"));
+    assert_eq!(sorted(&[("a.json", &bundle(&[ABLE, &foreign]))]), ["Patient/1 Flag/far"]);
+    assert_eq!(
+        sorted(&[("a.json", &bundle(&[ABLE, &own, &foreign]))]),
+        [
+            "Patient/1 Flag/own",
+            "a.json, line 4: 1 Flag, about a patient who may be another server's"
+        ]
+    );
+}
