@@ -33,7 +33,7 @@ use invitations::Invitation;
 use pending::Pending;
 
 /// Largest request, and so the largest encrypted details.
-const REQUEST_BYTES: usize = 4 << 10;
+const REQUEST_BYTES: usize = 16 << 10;
 /// How long a change waits for the one before it.
 const LOCK_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -56,7 +56,7 @@ struct Statement {
     commitment: Commitment,
     /// The name, date of birth, number and salt, encrypted.
     sealed: String,
-    /// The date of birth, encrypted for each user who synchronises.
+    /// The date of birth and the name, encrypted for each user who synchronises.
     #[serde(default, rename = "birthDates")]
     birth_dates: Vec<String>,
 }

@@ -209,7 +209,7 @@ async function resultsOf({ person }) {
 
 const registered = (id, value, more) => [
   patient(id, undefined, {
-    name: [{ text: `Sample ${id}` }],
+    name: [{ text: `Sample ${id}` }, { family: "TESTMUELLER", given: ["Zoe"] }],
     birthDate: BORN,
     identifier: [{ system: SYSTEM, value }],
     ...more,
@@ -228,7 +228,7 @@ async function syncing(t, kind, resources, as) {
 }
 
 for (const kind of ["server", "file"])
-  test(`sync from a ${kind} copies a chart only if the confirmed date of birth matches`, async (t) => {
+  test(`sync from a ${kind} copies a chart only if the confirmed date of birth and name match`, async (t) => {
     const [her, own, mistyped, undated] = [await newPatient(), newDetails(), newDetails(), newDetails()];
     const resources = [
       ...registered("1", own.recordNumber),
@@ -247,6 +247,8 @@ for (const kind of ["server", "file"])
     await refuses(/confirmed before this user first synchronised/);
     await confirmAtDesk(registrar, her.id, { ...own, birthDate: "1961-07-24" });
     await refuses(/another date of birth/);
+    await confirmAtDesk(registrar, her.id, { ...own, name: "Vera Testmüller" });
+    await refuses(/another name/);
     await confirmAtDesk(registrar, her.id, own);
     await sync();
     assert.deepEqual(await resultsOf(her), ["of-1"]);

@@ -28,7 +28,7 @@ pub struct Link {
     pub patient: Id,
     /// The number, as the EHR spells it.
     pub number: String,
-    /// The confirmed date of birth, encrypted once for each of the [`sync_keys`], in hexadecimal.
+    /// The confirmed date of birth and name, encrypted once for each of the [`sync_keys`], in hexadecimal.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub birth_dates: Vec<String>,
     /// The member of staff who confirmed or invited.

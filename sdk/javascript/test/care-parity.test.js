@@ -53,7 +53,7 @@ async function compare(contents) {
   assert.deepEqual(rounded(await buildChart(input)), rounded(expected));
 }
 
-for (const name of OUTSIDE)
+for (const name of [...OUTSIDE, "outside-charts", "converted-charts-2"])
   withData(`the charts of ${name} are the same`, name, async (folder) => {
     const contents = contentsIn(folder).map((it) => it.bytes);
     while (contents.length) await compare(contents.splice(0, 6));

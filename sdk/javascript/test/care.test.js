@@ -105,7 +105,7 @@ test("an entry leads to its resource, visit, attachment and range", async () => 
     {
       resourceType: "Observation",
       ...measured("g"),
-      component: [measured("mg"), { ...measured("g"), interpretation: [{ text: "N" }] }],
+      component: [measured("mmol"), { ...measured("g"), interpretation: [{ text: "N" }] }],
     },
   ]);
   for (const display of [undefined, { language: "de" }]) {

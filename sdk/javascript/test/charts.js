@@ -37,7 +37,7 @@ export const inputOf = (...contents) => ({
   })),
 });
 
-export const entriesOf = ({ patient: _patient, alerts: _alerts, missing: _missing, ...topics }) =>
+export const entriesOf = ({ patient: _patient, alerts: _alerts, missing: _missing, sources: _sources, ...topics }) =>
   Object.values(topics)
     .flat()
     .flatMap((it) => (it.latest ? [...it.latest, ...(it.earlier ?? [])] : it));

@@ -1,9 +1,9 @@
 //! The chart model: everything that a clinician is told, made from all the records that a reader may open.
 //!
 //! ```text
-//! chart ─▶ entry ─▶ merging ─┬▶ series ─────┬▶ model ─▶ summary
-//!            ▲               ├▶ conflicts ──┤
-//!       status, text         └▶ warnings ───┘
+//! chart ─▶ entry ─▶ merging ─▶ corrections, timeline ─┬▶ series ─────┬▶ model ─▶ summary
+//!            ▲                                        ├▶ conflicts ──┤
+//!   status, text, subject, panels                     └▶ warnings ───┘
 //! ```
 //!
 //! The rule is that a clinical fact is either shown or listed as missing. A field therefore counts as clinical unless
@@ -13,27 +13,36 @@
 mod alert;
 mod allergens;
 mod conflicts;
+mod corrections;
+mod course;
 mod decimal;
 mod drugs;
 mod entry;
+mod flags;
 mod gaps;
 mod measurement;
 mod merging;
 pub(crate) mod model;
 mod names;
 pub(crate) mod narrative;
+mod panels;
 mod person;
 mod prohibitions;
 mod reactions;
+mod regimen;
 mod repetitions;
 mod series;
 mod status;
+mod subject;
 pub(crate) mod summary;
 mod text;
+mod timeline;
 mod topic;
+mod units;
 #[cfg(test)]
 mod vectors;
 pub(crate) mod warnings;
 mod when;
 
+pub(crate) use drugs::words;
 pub(crate) use text::escaped;

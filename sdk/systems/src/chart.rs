@@ -5,8 +5,10 @@
 mod ids;
 mod item;
 mod missing;
+mod owner;
 mod patient;
 mod sheet;
+mod sources;
 
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,7 +24,9 @@ use ids::{address, served_as};
 pub(crate) use ids::{id_of, patient_of};
 pub(crate) use item::Item;
 pub(crate) use missing::{Missing, Reason};
+use owner::Patients;
 pub(crate) use sheet::{Author, Role, Sheet, Unread};
+pub(crate) use sources::{Feeds, Origin};
 
 pub(crate) struct Chart {
     pub(crate) patient: Id,
@@ -34,50 +38,78 @@ pub(crate) struct Chart {
     pub(crate) older: Vec<Item>,
     /// The number of records that are not FHIR, are too large, or do not open.
     pub(crate) unread: usize,
+    pub(crate) origins: Vec<Origin>,
+    /// The reader's time, in seconds since 1970.
+    pub(crate) now: i64,
+    /// When records became readable for this reader, where that is known.
+    pub(crate) arrivals: BTreeMap<Id, i64>,
     missing: Vec<Missing>,
 }
 
 impl Chart {
-    pub(crate) fn new(patient: &Id, sheets: &[Arc<Sheet>]) -> Self {
+    pub(crate) fn new(patient: &Id, sheets: &[Arc<Sheet>], feeds: &Feeds, now: i64) -> Self {
         let mut sheets = Vec::from_iter(sheets);
         sheets.sort_by_key(|it| (it.record.created, &it.record.id));
-        let written = || {
-            sheets.iter().flat_map(|sheet| {
-                sheet.document.iter().flat_map(Document::versions).map(move |it| (*sheet, it))
-            })
-        };
-        let served = BTreeMap::from_iter(written().map(|(sheet, it)| {
-            ((&sheet.record.author, address(sheet, &it)), served_as(sheet, &it))
-        }));
-        let current = sheets.iter().flat_map(|it| it.document.iter().flat_map(Document::resources));
-        let current = BTreeSet::from_iter(current.map(|it| it.text.as_ptr()));
         let mut chart = Self {
             patient: patient.clone(),
             items: BTreeMap::new(),
             registrations: Vec::new(),
             older: Vec::new(),
             unread: sheets.iter().filter(|it| it.document.is_err()).count(),
+            origins: Vec::new(),
+            now,
+            arrivals: BTreeMap::new(),
             missing: Vec::from_iter(sheets.iter().flat_map(|it| Missing::of_record(it))),
         };
-        for (sheet, resource) in written() {
-            let item = item::item(sheet, &resource, |address| {
+        chart.add(&sheets);
+        let person = patient::combined(patient, &mut chart.registrations);
+        chart.items.insert(person.name(), person);
+        chart.origins = sources::origins(&sheets, &chart.registrations, (feeds, now));
+        chart.missing.extend(chart.origins.iter().filter_map(Origin::gap));
+        chart
+    }
+
+    fn add(&mut self, sheets: &[&Arc<Sheet>]) {
+        let patients = patients_of(sheets);
+        let written = || {
+            sheets.iter().zip(&patients).flat_map(|(sheet, patients)| {
+                let all = sheet.document.iter().flat_map(Document::versions);
+                all.filter(|it| !patients.is_other(it)).map(move |it| (*sheet, it, patients))
+            })
+        };
+        // Within its record a resource also answers to `Type/id`, whatever its address is.
+        let served = BTreeMap::from_iter(written().flat_map(|(sheet, it, _)| {
+            let addresses =
+                [format!("{}/{}/{}", sheet.record.id, it.kind, it.id), address(sheet, &it)];
+            let name = served_as(sheet, &it);
+            addresses.map(|address| ((&sheet.record.author, address), name.clone()))
+        }));
+        let current = sheets.iter().flat_map(|it| it.document.iter().flat_map(Document::resources));
+        let current = BTreeSet::from_iter(current.map(|it| it.text.as_ptr()));
+        for (sheet, resource, patients) in written() {
+            let item = item::item(sheet, (&resource, patients), |address| {
                 served.get(&(&sheet.record.author, address)).cloned()
             });
             match (current.contains(&resource.text.as_ptr()), resource.kind) {
                 _ if item.value.is_null() => {
-                    chart.missing.push(Missing::malformed(sheet, resource.kind))
+                    self.missing.push(Missing::malformed(sheet, resource.kind))
                 }
-                (false, _) => chart.older.push(item),
-                (_, "Patient") => chart.registrations.push(item),
+                (false, _) => self.older.push(item),
+                (_, "Patient") => self.registrations.push(item),
                 (_, "OperationOutcome") => {
-                    chart.missing.extend(Missing::reported(sheet, &item.value))
+                    self.missing.extend(Missing::reported(sheet, &item.value))
                 }
-                _ => chart.insert(item),
+                _ => self.insert(item),
             }
         }
-        let person = patient::combined(patient, &mut chart.registrations);
-        chart.items.insert(person.name(), person);
-        chart
+    }
+
+    /// When the last of an item's records reached the reader, in seconds since 1970.
+    pub(crate) fn arrival(&self, item: &Item) -> i64 {
+        let arrival = |it: &Arc<Sheet>| {
+            self.arrivals.get(&it.record.id).map_or(it.stored, |at| it.stored.max(*at))
+        };
+        item.sheets().map(arrival).max().unwrap_or_default()
     }
 
     /// All that the chart is known to lack.
@@ -115,6 +147,15 @@ impl Chart {
             Some(Some(Ordering::Equal)) | None => drop(self.items.insert(item.name(), item)),
         }
     }
+}
+
+/// The Patients of each record. A record with a single Patient says who the owner is.
+fn patients_of<'a>(sheets: &[&'a Arc<Sheet>]) -> Vec<Patients<'a>> {
+    let mut all = Vec::from_iter(sheets.iter().map(|it| Patients::of(it)));
+    let single = all.iter().filter(|it| it.own.len() == 1).flat_map(|it| &it.own);
+    let known = Vec::from_iter(single.map(|(_, value)| value.clone()));
+    all.iter_mut().zip(sheets).for_each(|(it, sheet)| it.separate(sheet, &known));
+    all
 }
 
 /// How `new` relates to `known`, which is from the same record or an earlier one. None if they differ and nothing orders them.

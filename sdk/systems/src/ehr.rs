@@ -12,6 +12,7 @@ mod gap;
 mod http;
 mod links;
 mod login;
+mod names;
 mod pages;
 mod patient;
 mod people;
@@ -42,7 +43,7 @@ pub(crate) use directory::fingerprint;
 pub(crate) use files::Files;
 pub(crate) use gap::{Cause, Extent, Gap, kind_of};
 pub(crate) use links::Links;
-pub(crate) use people::{NOBODY, People, hashed_name, name_of};
+pub(crate) use people::{DELETED, NOBODY, People, hashed_name, name_of};
 pub(crate) use searches::KINDS;
 pub(crate) use server::Server;
 

@@ -6,6 +6,7 @@
 //! ```
 
 mod answer;
+mod arrivals;
 mod capability;
 mod care;
 mod changing;
@@ -49,6 +50,7 @@ use tokio::net::TcpListener;
 use tokio::sync::Mutex;
 use tokio_stream::wrappers::TcpListenerStream;
 
+use arrivals::Arrivals;
 use export::Cancelled;
 use search::Snapshots;
 use shelf::Shelf;
@@ -135,11 +137,10 @@ impl Serve {
                 Failure::new(Code::Argument, "only a practitioner can use --admit")
             })?;
         }
-        let shelf = Shelf::new(
-            self.caller.person(&session).await?,
-            self.purpose.purpose(role)?,
-            role == Some(Role::Patient),
-        );
+        let (me, purpose) = (self.caller.person(&session).await?, self.purpose.purpose(role)?);
+        let notes =
+            session.dir().root().join("fhir").join(format!("{}-{}", me.id(), purpose.as_str()));
+        let shelf = Shelf::new(me, purpose, role == Some(Role::Patient), Arrivals(notes));
         let token = self.token_file.as_deref().map_or_else(crate::random, token_in)?;
         let taken = |error| {
             Failure::new(Code::PortTaken, error)

@@ -5,6 +5,7 @@
 //! ```
 
 mod copy;
+mod heartbeat;
 mod inlining;
 mod journal;
 mod notice;

@@ -111,7 +111,9 @@ test("an order is held against allergies and against tests of the last weeks", a
       await found(`Patient/${alice.id}/$warnings`, {
         body: about(kind, "o", alice.id, { status: "draft", intent: "order", ...what }),
       })
-    ).map((it) => it.code.coding[0].code);
+    )
+      .filter((it) => it.resourceType === "DetectedIssue")
+      .map((it) => it.code.coding[0].code);
   const drug = (name) => ({ medicationCodeableConcept: concept(name) });
   assert.deepEqual(await warnings("MedicationRequest", drug("Amoxicillin 250 MG Oral Capsule")), ["ALGY"]);
   assert.deepEqual(await warnings("MedicationRequest", drug("Metformin 500 MG")), []);

@@ -85,3 +85,16 @@ test("a file that lacks a mapped participant needs --few", async () => {
   await fails(answer(source), /has opted in, but would not be counted/);
   assert.deepEqual(await answer(`${source} --few`), ["has=asthma"]);
 });
+
+test("a resource that is cut short, or that names no patient, is not counted as none", async () => {
+  const [own, asthma, ...others] = resources;
+  const source = (changed) => {
+    const file = net.file("changed.ndjson", ndjson([own, { ...asthma, ...changed }, ...others]));
+    utimesSync(`${net.root}/${file}`, 1, 1);
+    return file;
+  };
+  await ask("has=asthma");
+  for (const changed of [{ code: undefined, meta: { tag: [{ code: "SUBSETTED" }] } }, { subject: { display: "One" } }])
+    await fails(answer(source(changed)), /all Condition resources/);
+  assert.deepEqual(await answer(source({})), ["has=asthma"]);
+});

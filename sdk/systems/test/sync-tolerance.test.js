@@ -165,7 +165,8 @@ test("404 deletes a resource, but not a whole type or a patient without confirma
     assert.deepEqual([await names(), await missing()], [left, told]);
   }
   await sync("--accept-deletions");
-  assert.deepEqual([await names(), await missing()], [[], []]);
+  // Readers are told that the entries were withdrawn.
+  assert.deepEqual([await names(), await missing()], [[], ["*"]]);
 });
 
 test("an empty search and a 404 delete nothing if the token has lost its scope for the type", async (t) => {

@@ -76,11 +76,11 @@ test("what a patient has hidden or erased does not come back, in its record or i
   await person.records.erase(records.find((it) => it.card.kind === "patient").id);
   for (const resources of [[], whole, [whole[0], result("a", "1"), ...whole.slice(3)]]) {
     server.resources = resources;
-    await sync();
+    await sync("--accept-deletions");
   }
   const shown = (await contents()).filter((it) => !it.includes('"Encounter"'));
   assert.deepEqual(
-    shown.flatMap((it) => JSON.parse(it).entry.map(({ resource }) => resource.id)),
+    shown.flatMap((it) => (JSON.parse(it).entry ?? []).map(({ resource }) => resource.id)),
     ["b", "c"],
   );
 });

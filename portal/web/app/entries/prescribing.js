@@ -4,10 +4,8 @@ import { filled, h } from "../dom.js";
 import { field } from "../forms.js";
 import { healthOf } from "../health/load.js";
 import { points } from "../health/notices.js";
-import { currentOf, medicationsOf } from "../health/topics.js";
 import { callout, faint } from "../parts.js";
 import { checkOrder } from "../sdk/care.js";
-import { plain } from "../search.js";
 import { t } from "../texts.js";
 import { Mistake } from "../trouble.js";
 import { contextOf, KINDS } from "./kinds.js";
@@ -55,33 +53,17 @@ export function orderCheck(loaded, isWholeChart) {
 
 /** @param {Health} health @param {Draft} draft @param {boolean} isWholeChart */
 async function findings({ me, patient, chart, overLimit }, { values, replaces }, isWholeChart) {
-  const { warnings, caveats } = await checkOrder(chart, KINDS.prescription.toFhir(values, contextOf(me, patient)));
-  const [drug] = plain(values.name).match(/\p{L}{4,}/u) ?? [];
-  const others = medicationsOf(chart).current.filter((it) => it.sources.some(({ record }) => record !== replaces));
-  const similar = others
-    .filter((it) => drug && plain(it.name).includes(drug))
-    .map((it) => [it.name, ...(it.dose ?? [])].join(", "));
-  const names = [
-    ...new Set(
-      currentOf(chart.allergies)
-        .filter((it) => !it.isDenial)
-        .map((it) => it.name),
-    ),
-  ].join("; ");
+  const prior = chart.medications.flatMap((it) => it.sources).find((it) => it.record === replaces);
+  const { warnings, caveats } = await checkOrder(chart, {
+    ...KINDS.prescription.toFhir(values, contextOf(me, patient)),
+    priorPrescription: prior && { reference: prior.resource },
+  });
   const isComplete = isWholeChart && !overLimit;
   return {
     warnings,
     caveats: [
       ...(isComplete ? [] : [t("You cannot see the whole chart, so the allergy check is incomplete.")]),
-      ...similar.map((name) => t("Already on the medication list: {name}", { name })),
       ...caveats,
-      ...(names && !warnings.length
-        ? [
-            t("The check may not know this name. Compare its ingredients with these allergies yourself: {names}", {
-              names,
-            }),
-          ]
-        : []),
     ],
   };
 }

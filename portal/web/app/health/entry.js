@@ -43,18 +43,22 @@ function dateAndSources(view, entry) {
   return h("small", {}, entry.date && `${writtenDay(entry.date)}${separator}`, sources);
 }
 
+/** @param {string} text */
+const capitalised = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+
 /** Attachments and all remaining clinical fields. @param {View} view @param {Entry} entry */
 export function particulars(view, entry) {
   const details = entry.details?.filter(
     (it) => !it.technical && !(view.isBrief && ROUTINE_DETAILS.includes(it.key ?? "")),
   );
   return [
+    ...(entry.remarks ?? []).map((it) => h("p", { class: "entry-detail", dir: "auto" }, capitalised(it))),
     ...(entry.attachments ?? []).map((it) => attached(it, entry.name)),
     ...(details ?? []).map(({ label, text }) =>
       h("p", { class: "entry-detail" }, h("span", { class: "faint" }, `${label}: `), h("bdi", {}, text)),
     ),
     ...(entry.conflicts ?? []).map((it) => h("p", { class: "entry-detail conflict" }, it)),
-    entry.flaws && h("small", {}, t("This entry arrived with formatting errors. Check it against the original.")),
+    ...(entry.flaws ?? []).map((it) => h("p", { class: "entry-detail conflict" }, it)),
   ];
 }
 

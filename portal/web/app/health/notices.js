@@ -2,7 +2,7 @@
 
 import { titleOf } from "../chart.js";
 import { h } from "../dom.js";
-import { callout, link, onDemand, row, rows } from "../parts.js";
+import { callout, faint, link, onDemand, row, rows } from "../parts.js";
 import { t } from "../texts.js";
 import { recordAddress } from "./entry.js";
 
@@ -55,6 +55,12 @@ export function missing(health, types) {
   const what = folding(t("What is missing ({count})", { count: gaps.length }), gaps);
   return gaps.length > 0 && callout("warn", h("strong", {}, t("This page may be incomplete.")), what);
 }
+
+/** How current each source is. One that has stopped is listed as missing instead. @param {Health} health */
+export const sources = ({ chart }) =>
+  chart.sources
+    .filter((it) => it.state === "current" || it.state === "static")
+    .map((it) => faint(h("small", {}, it.text)));
 
 /** @param {Health} health */
 export function unstructured(health) {

@@ -1,4 +1,4 @@
-// The finished chart on a patient's own device. It is used while the records, the language and the portal's code are the same.
+// The finished chart on a patient's own device. It is used while the records, the day, the language and the portal's code are the same.
 
 import { hex, sha256, textOf, utf8 } from "../sdk.js";
 import { readCache, writeCache } from "./cache.js";
@@ -16,7 +16,8 @@ export const readSnapshot = (me) => readCache(me, ENTRY);
 export async function snapshotOr(me, records, build, reading = readSnapshot(me)) {
   // The import map has the hash of every module.
   const code = document.querySelector("script[type=importmap]")?.textContent ?? "";
-  const key = hex(await sha256([code, document.documentElement.lang, records]));
+  // Courses end and sources go stale without any change to a record.
+  const key = hex(await sha256([code, document.documentElement.lang, new Date().toDateString(), records]));
   const stored = (await reading).get(key)?.content;
   if (stored) return withAttachments(JSON.parse(textOf(stored)), build);
   const chart = await build();

@@ -4,7 +4,7 @@ import { h } from "../dom.js";
 import { faint, link, panel, rows } from "../parts.js";
 import { t } from "../texts.js";
 import { entryRow } from "./entry.js";
-import { alerts, missing, unstructured } from "./notices.js";
+import { alerts, missing, sources, unstructured } from "./notices.js";
 import { byUrgency, isCritical, isReport, seriesRow } from "./results.js";
 import { currentOf, medicationsOf, TOPICS } from "./topics.js";
 
@@ -58,7 +58,7 @@ export function summary(full, base) {
     { class: "panels" },
     [first, second].map((it) => h("div", { class: "stack" }, it)),
   );
-  return [alerts(health), missing(health), unstructured(health), columns];
+  return [alerts(health), missing(health), unstructured(health), columns, sources(health)];
 }
 
 /** @param {string} label @param {Entry[]} entries */

@@ -19,7 +19,7 @@ import {
   unbase64,
   utf8,
 } from "../sdk.js";
-import { commitmentTo, packed, recordIdOf, storeDetails, unpacked } from "./details.js";
+import { commitmentTo, packed, padded, recordIdOf, storeDetails, unpacked } from "./details.js";
 import { confirmationsOf } from "./evidence.js";
 
 /** @import { Grant } from "../model.js" */
@@ -45,11 +45,11 @@ export async function request(user, step, body = {}) {
   return answer;
 }
 
-/** Synchronisation compares the date with the EHR's, which catches a mistyped record number. @param {User} staff @param {Details} details */
-async function birthDatesForSync(staff, { birthDate, recordNumber }) {
+/** Synchronisation compares the date and the name with the EHR's, which catches a mistyped record number. @param {User} staff @param {Details} details */
+async function birthDatesForSync(staff, { birthDate, name, recordNumber }) {
   const sealFor = async (/** @type {string} */ key) => {
     const { enc, ciphertext } = await seal(
-      utf8(birthDate),
+      padded(utf8(birthDate + name)),
       unhex(key),
       BIRTH_DATE_CONTEXT,
       utf8(recordNumber),

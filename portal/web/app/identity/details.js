@@ -24,11 +24,11 @@ export const commitmentTo = async (details) => hex(await sha256(["carecord-confi
 /** Readers find the record by the commitment, without opening any other. @param {string} commitment */
 export const recordIdOf = (commitment) => commitment.slice(0, 32);
 
+/** @param {Bytes} bytes */
+export const padded = (bytes) => joined([bytes, " ".repeat(PADDING_BYTES - (bytes.length % PADDING_BYTES))]);
+
 /** @param {Salted} details */
-export function packed(details) {
-  const bytes = encoded(details);
-  return joined([bytes, " ".repeat(PADDING_BYTES - (bytes.length % PADDING_BYTES))]);
-}
+export const packed = (details) => padded(encoded(details));
 
 /** @param {Bytes} bytes @returns {Salted} */
 export function unpacked(bytes) {

@@ -1,27 +1,21 @@
 // What a drug is checked against: allergies, reactions among the problems and flags, and orders not to give a drug.
 
 import { deniedScope } from "./denials.js";
-import { allergenMarks, drugMarks, isKnown, substanceOf } from "./drugs.js";
-import { ALLERGY_STATUS, ENTERED_IN_ERROR, FORBIDDEN, MATCHES_MAX, OWN, REACTIONS, SEVERE } from "./tables.js";
-import { distinct, ensure, hasPhrase, joined, sortedBy, texts, words } from "./values.js";
+import { allergenMarks, drugMarks, isKnown, isListedSubstance, isNonDrug, substanceOf } from "./drugs.js";
+import { isFamilyHistory, namesReaction } from "./subject.js";
+import { ALLERGY_STATUS, ENTERED_IN_ERROR, FORBIDDEN, MATCHES_MAX, SEVERE, VAGUE } from "./tables.js";
+import { distinct, ensure, hasPhrase, joined, sortedBy, texts } from "./values.js";
 
+/** @import { Substance } from "./drugs.js" */
 /** @import { Fact } from "./facts.js" */
 /** @import { Finding } from "./model.js" */
 /** @import { Wording } from "./wording.js" */
 
 /** @param {Fact} fact */
 const hasEnded = (fact) => fact.plain.phase === "past" && fact.status !== ENTERED_IN_ERROR;
-/** @param {string} text */
-const namesReaction = (text) => hasPhrase(text, REACTIONS) || hasPhrase(text, SEVERE);
-
-/** Whether a name is only about relatives. A second clause may be about the patient. @param {string} name */
-const isFamilyHistory = (name) =>
-  /^(family (history|hx)|fhx?|(mother|father|sister|brother) allergic)( |$)/.test(words(name).join(" ")) &&
-  !hasPhrase(name, OWN) &&
-  !name
-    .split(/[,;.\n]/)
-    .slice(1)
-    .some(namesReaction);
+/** Whether only its notes can say what it is, as with "Antibiotics, see letter". @param {Substance} substance */
+const needsNotes = (substance) =>
+  !isKnown(substance) || (!isListedSubstance(substance) && substance.names.some((it) => hasPhrase(it, VAGUE)));
 
 /** @param {Fact} fact */
 const isReaction = ({ codes, name }) =>
@@ -44,6 +38,10 @@ export class Allergens {
   #byMark = new Map();
   /** How many have neither a name nor a code of a known class. */
   unknown = 0;
+  /** How many have a name, which may be that of any drug. */
+  unlisted = 0;
+  /** Whether any of them may be to a drug. */
+  hasDrugs = false;
 
   /** A severe reaction resolves, but the allergy that caused it stays. @param {Fact[]} facts */
   static current(facts) {
@@ -62,10 +60,15 @@ export class Allergens {
     this.#facts = candidates.filter(speaksAgainstDrugs);
     for (const [place, fact] of this.#facts.entries()) {
       const substance = substanceOf(fact);
-      if (fact.topic !== "Medication" && !isKnown(substance)) {
-        this.unknown++;
+      const categories = texts(fact.resource, "category");
+      const mayBeDrug =
+        !substance.names.every(isNonDrug) &&
+        (!categories.length || categories.some((it) => it !== "food" && it !== "environment"));
+      this.hasDrugs ||= mayBeDrug;
+      if (fact.topic !== "Medication" && !isKnown(substance)) this.unknown++;
+      else if (mayBeDrug && !isListedSubstance(substance)) this.unlisted++;
+      if (fact.topic !== "Medication" && needsNotes(substance))
         substance.names = [...substance.names, fact.detail("note"), ...texts(fact.resource, "reaction.description")];
-      }
       for (const mark of allergenMarks(substance)) ensure(this.#byMark, mark, () => []).push(place);
     }
   }
@@ -85,7 +88,7 @@ export class Allergens {
 export function objection(kind, order, against) {
   const text = (/** @type {Wording} */ w) => {
     const { name, status, certainty, reactions = [] } = w.entry(against);
-    const note = !isKnown(substanceOf(against)) && against.detail("note", w);
+    const note = needsNotes(substanceOf(against)) && against.detail("note", w);
     const remarks =
       kind === "prohibition" ? status : joined([hasEnded(against) && status, certainty, note, ...reactions], "; ");
     const who = against

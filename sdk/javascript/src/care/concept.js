@@ -22,8 +22,10 @@ export const isGeneral = (it) =>
   isBroad(it) || ([LOINC, SNOMED, RXNORM].includes(it.system ?? "") && !/[1-9]/.test(it.code));
 /** @param {Code} code */
 export const token = ({ system = "", code }) => `${system}|${code}`;
-/** The tokens of the codes that are not general. @param {Code[]} codes */
-export const specificTokens = (codes) => codes.filter((it) => !isGeneral(it)).map(token);
+/** Whether it identifies one thing. A code means nothing without its system. @param {Code} code */
+export const isSpecific = (code) => !!code.system && !isGeneral(code);
+/** @param {Code[]} codes */
+export const specificTokens = (codes) => codes.filter(isSpecific).map(token);
 
 /** @param {Fhir} coding @returns {Code} */
 function codeOf(coding) {

@@ -1,12 +1,12 @@
 // Where entries contradict each other. All of them stay in the chart, and an alert names them.
 
-import { specificTokens } from "./concept.js";
+import { courseEnd, courseStart } from "./course.js";
 import { covers, deniedScope } from "./denials.js";
-import { dosagesOf } from "./dosage.js";
 import { substanceKey } from "./drugs.js";
-import { valuesText } from "./measurement.js";
+import { dosesDiffer } from "./regimen.js";
 import { hasValue } from "./series.js";
 import { FORBIDDEN, QUOTED_MAX } from "./tables.js";
+import { confirmed, endedBefore, ends, timelinesOf } from "./timeline.js";
 import {
   asciiLower,
   distinct,
@@ -21,15 +21,13 @@ import {
   word,
   words,
 } from "./values.js";
-import { day, isBefore, whenOf } from "./when.js";
+import { day, isBefore, latestOf, whenOf } from "./when.js";
 import { PLAIN } from "./wording.js";
 
 /** @import { Fact } from "./facts.js" */
 /** @import { Finding } from "./model.js" */
 /** @import { History } from "./series.js" */
 /** @import { Wording } from "./wording.js" */
-
-const DOSAGE_PARTS = ["doseAndRate", "timing", "route", "text", "asNeededBoolean", "maxDosePerPeriod"];
 
 /** @param {Fact[]} facts @param {(fact: Fact) => string | undefined} aspect */
 const differ = (facts, aspect) => facts.length > 1 && distinct(facts.map(aspect).filter(Boolean)).length > 1;
@@ -38,18 +36,14 @@ const systemsOf = (facts) => new Set(facts.flatMap((it) => it.items).map((it) =>
 /** @param {Fact[]} facts */
 const firstAndRest = ([first, ...rest]) => [[first], rest];
 
-/** Among the allergies, the problems or the medications. @param {Fact[]} facts */
+/** Among the allergies or the problems. @param {Fact[]} facts */
 export function disagreements(facts) {
   /** @type {Map<string, string>} */
   const byCodes = new Map();
-  const standing = facts.filter(
-    (it) => !it.isUnnamed && it.type !== "MedicationDispense" && it.type !== "MedicationAdministration",
-  );
+  const standing = facts.filter((it) => !it.isUnnamed);
   const things = groupBy(standing, (fact) => {
     const site = fact.detail("site").toLowerCase();
-    const codes = specificTokens(fact.codes)
-      .map((it) => it + site)
-      .join("\0");
+    const codes = fact.tokens.map((it) => it + site).join("\0");
     const named = () => (fact.topic === "Problem" ? words(fact.name).join(" ") + site : substanceKey(fact.name));
     // An allergy's code may be as general as "food allergy".
     return !codes || fact.topic === "Allergy" ? named() : ensure(byCodes, codes, named);
@@ -61,46 +55,51 @@ export function disagreements(facts) {
 function disagreement(said) {
   const open = said.filter((it) => it.mayApply);
   if (!open.length) return [];
-  const [heard, start] = [systemsOf(open), sortedBy(open, (it) => it.when)[0].when];
-  // A system's own entry that has ended is history beside its open one. A refutation never is.
-  const opposed = said.filter((fact) => {
-    const end = fact.status === "completed" ? fact.when : whenOf(word(fact.resource.abatementDateTime));
-    if (fact.mayApply || isBefore(end, start)) return false;
-    const before = heard.size;
-    for (const it of fact.items) heard.add(it.system);
-    return heard.size > before || fact.plain.phase === "refuted";
-  });
-  const restriction = (/** @type {Fact} */ fact) =>
-    [FORBIDDEN, "on hold"].find((it) => fact.status.startsWith(it)) ?? "none";
-  const dosesDiffer =
-    open[0].topic === "Medication" && (dosagesDiffer(open) || differ(open, strength) || differ(open, restriction));
+  const start = sortedBy(open, (it) => it.when)[0].when;
+  const ended = said.filter((it) => !it.mayApply && !isBefore(whenOf(word(it.resource.abatementDateTime)), start));
+  const newest = latestOf(open.map(confirmed));
+  const opposed = fromOtherSystems(
+    open,
+    ended,
+    (it) => it.plain.phase === "refuted" || isBefore(newest, confirmed(it)),
+  );
   const risksDiffer = differ(open, (it) => it.detail("criticality").replaceAll("unable-to-assess", ""));
   const sides = opposed.length ? [open, opposed] : firstAndRest(open);
-  return dosesDiffer || risksDiffer || opposed.length
-    ? [conflict(dosesDiffer ? "high" : "moderate", sides, stance)]
-    : [];
+  return risksDiffer || opposed.length ? [conflict("moderate", sides, stance)] : [];
 }
 
-/** Coded dosages differ only in a part that both give. Others differ unless they read the same. @param {Fact[]} open */
-function dosagesDiffer(open) {
-  const dosed = open.filter((it) => it.plain.dose);
-  const part = (/** @type {Fact} */ { resource, writer }, /** @type {string} */ name) =>
-    joined(
-      dosagesOf(resource)
-        .flatMap((it) => items(it?.[name]))
-        .map((it) => writer.text(it)),
-      " ",
-    ).toLowerCase();
-  if (dosed.some((it) => !part(it, "doseAndRate")))
-    return differ(dosed, (it) => it.plain.dose?.join(" ").toLowerCase());
-  return DOSAGE_PARTS.some((name) => differ(dosed, (it) => part(it, name)));
+/** A system's own entry that has ended is history beside its open one, unless it `contradicts` that anyway. @param {Fact[]} open @param {Fact[]} ended @param {(fact: Fact) => boolean} contradicts */
+function fromOtherSystems(open, ended, contradicts) {
+  const heard = systemsOf(open);
+  return ended.filter((fact) => {
+    const before = heard.size;
+    for (const it of fact.items) heard.add(it.system);
+    return heard.size > before || contradicts(fact);
+  });
 }
 
-/** The numbers in a drug's name, and the strengths of its ingredients. @param {Fact} fact */
-const strength = (fact) =>
-  distinct(`${fact.name} ${fact.detail("ingredient")}`.split(/[^\d.]/).filter((it) => /\d/.test(it)))
-    .sort()
-    .join(" ");
+/** A drug that one entry lists and another has stopped, or that open entries give in different doses. @param {Fact[]} facts @param {number} now */
+export function drugConflicts(facts, now) {
+  const timelines = timelinesOf(facts).map((said) => said.filter((it) => !it.isReplaced));
+  return [...timelines.flatMap((it) => drugConflict(it, now)), ...contradictedDenials(facts)];
+}
+
+/** @param {Fact[]} said about one drug @param {number} now */
+function drugConflict(said, now) {
+  const open = said.filter((it) => it.mayApply);
+  const newest = sortedBy(open, confirmed).at(-1);
+  if (!newest) return [];
+  const isStop = (/** @type {Fact} */ it) => ends(it, newest);
+  const ended = said.filter((it) => !it.mayApply && (isStop(it) || !endedBefore(it, newest)));
+  const opposed = fromOtherSystems(open, ended, isStop);
+  // Courses that follow each other may well have different doses.
+  const running = open.filter((it) => (courseEnd(it) ?? now) >= now && (courseStart(it) ?? now) <= now);
+  const restriction = (/** @type {Fact} */ fact) =>
+    [FORBIDDEN, "on hold"].find((it) => fact.status.startsWith(it)) ?? "none";
+  const areUnequal = dosesDiffer(running) || differ(running, restriction);
+  if (!opposed.length) return areUnequal ? [conflict("high", firstAndRest(running), stance)] : [];
+  return [conflict(areUnequal || opposed.some(isStop) ? "high" : "moderate", [open, opposed], stance)];
+}
 
 /** @param {Fact[]} facts */
 function contradictedDenials(facts) {
@@ -116,7 +115,7 @@ function contradictedDenials(facts) {
   });
 }
 
-/** A critical latest result, and two sources with different values for one moment. @param {History} series @returns {Finding[]} */
+/** Two sources with different values for one moment. @param {History} series @returns {Finding[]} */
 export function resultAlerts({ latest }) {
   const byMoment = groupBy(
     latest.filter((it) => it.when && hasValue(it)),
@@ -125,22 +124,13 @@ export function resultAlerts({ latest }) {
   // One laboratory may well report two findings for one moment.
   const differing = [...byMoment.values()]
     .reverse()
-    .filter((said) => systemsOf(said).size > 1 && distinct(said.map((it) => values(it, PLAIN))).length > 1);
-  const critical = latest.filter((it) => it.isCritical && it.status !== "cancelled");
-  return [
-    ...critical.map(criticalResult),
-    ...differing.map((said) => conflict("moderate", firstAndRest(said), values)),
-  ];
+    .filter((said) => systemsOf(said).size > 1 && distinct(said.map(amounts)).length > 1);
+  return differing.map((said) => conflict("moderate", firstAndRest(said), values));
 }
 
-/** @param {Fact} fact @returns {Finding} */
-function criticalResult(fact) {
-  const text = (/** @type {Wording} */ w) => {
-    const [entry, date] = [w.entry(fact), fact.bestDate && w.say("on {0}", w.date(day(fact.bestDate)))];
-    return w.say("{0}: {1} {2}", entry.name, valuesText(entry, w), joined([date, fact.whence(w)], " "));
-  };
-  return { kind: "criticalResult", severity: "high", text, items: fact.items };
-}
+/** The values in the units of their series. @param {Fact} fact */
+const amounts = ({ plain }) =>
+  JSON.stringify([...(plain.components ?? []), plain].map((it) => it.quantity ?? it.value?.toLowerCase()));
 
 /** Facts that still stand, although their report or a copy of them is marked as entered in error. @param {Fact[]} facts @param {Fact[]} inError */
 export function retractions(facts, inError) {
@@ -171,7 +161,11 @@ const copyKeys = (fact) =>
 function stance(fact, w) {
   const [{ status, dose = [] }, risk] = [w.entry(fact), fact.detail("criticality", w)];
   return joined(
-    [status ?? w.say("listed"), risk && w.say("criticality {0}", risk), ...(fact.mayApply ? dose : [])],
+    [
+      status ?? w.say("listed"),
+      risk && w.say("criticality {0}", risk),
+      ...(fact.mayApply ? dose : [fact.detail("status reason", w)]),
+    ],
     ", ",
   );
 }

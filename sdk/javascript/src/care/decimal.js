@@ -44,3 +44,17 @@ export function compareDecimals(one, other) {
   const [a, b] = /** @type {Decimal[]} */ ([parse(one), parse(other)]);
   return a.sign - b.sign || a.sign * compare([a.point, a.digits], [b.point, b.digits]);
 }
+
+/** A result of `decimal` times a power of ten. @param {string} number @param {number} power */
+export function shifted(number, power) {
+  const exact = /** @type {Decimal} */ (parse(number));
+  return written({ ...exact, point: exact.point + power });
+}
+
+/** Nothing unless both are positive numbers, and together have few enough digits to be exact. */
+export function times(one = "", other = "") {
+  const [a, b] = [parse(one), parse(other)];
+  if (!a || !b || a.sign < 1 || b.sign < 1) return undefined;
+  const length = a.digits.length + b.digits.length;
+  return length > EXACT_DIGITS_MAX ? undefined : shifted(`${+a.digits * +b.digits}`, a.point + b.point - length);
+}

@@ -41,6 +41,10 @@ export const NOTICES = {
   "is no longer found in": "Some entries shown here may have been deleted there.",
   "could not be fetched from": "Some attachments could not be fetched.",
   "could not be updated": "Some data could not be updated.",
+  "has another version in": "Some entries have another version there, which may be newer.",
+  "has disappeared from":
+    "The hospital's system no longer has the patient. Its entries are shown as they were last read.",
+  "were withdrawn": "All entries were withdrawn. They were deleted there, or may have been somebody else's.",
 };
 
 /** @param {Record<string, string>} table @param {string} key */

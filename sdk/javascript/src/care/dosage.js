@@ -1,10 +1,12 @@
 // How much of a drug is taken, and when. Words are written out, because abbreviations such as QD and QID are misread.
 
+import { conceptName } from "./concept.js";
 import { decimal } from "./decimal.js";
 import { EVENTS, REPEAT, TIME_UNITS } from "./tables.js";
 import { choice, clean, isObject, items, joined, sortedBy, stem, texts } from "./values.js";
 
 /** @import { Fhir } from "./types.js" */
+/** @import { Wording } from "./wording.js" */
 /** @import { Writer } from "./writer.js" */
 
 const [UNITS, EVENT_NAMES] = [new Map(TIME_UNITS), new Map(EVENTS)];
@@ -30,7 +32,9 @@ function dosageText(writer, dosage, isStep) {
     why === true
       ? w.say("as needed")
       : why !== undefined && why !== false && w.say("as needed for {0}", writer.text(why));
-  const coded = joined([joined(amounts, w.say(" or ")), writer.text(dosage.timing), needed], " ");
+  // A loading dose and a maintenance dose are not alternatives.
+  const between = items(dosage.doseAndRate).some((it) => kindOf(it, w)) ? w.say(" and ") : w.say(" or ");
+  const coded = joined([joined(amounts, between), writer.text(dosage.timing), needed], " ");
   const text = writer.text(dosage.text);
   const both = text && coded && text !== coded ? w.say("{0} (coded: {1})", text, coded) : text || coded;
   const step = isStep && dosage.sequence !== undefined && w.say("step {0}", writer.number(dosage.sequence));
@@ -49,7 +53,14 @@ function amountText(writer, part) {
     ],
     " ",
   );
-  return amount && texts(part, "type.coding.code").includes("calculated") ? w.say("{0} (calculated)", amount) : amount;
+  if (amount && texts(part, "type.coding.code").includes("calculated")) return w.say("{0} (calculated)", amount);
+  return amount && kindOf(part, w) ? `${amount} (${kindOf(part, w)})` : amount;
+}
+
+/** What a dose is for, such as "loading dose". Empty if the type only says how it was arrived at. @param {Fhir} part @param {Wording} w */
+function kindOf(part, w) {
+  const said = [...texts(part, "type.coding.code"), conceptName(part?.type)];
+  return said.some((it) => /^(ordered|calculated)$/i.test(it)) ? "" : conceptName(part?.type, w);
 }
 
 /** `Timing.repeat`: `twice a day`, `every 4 to 6 hours`. @param {Writer} writer @param {Fhir} repeat */

@@ -3,7 +3,7 @@
 
 import { codesOf, conceptName, specificTokens } from "./concept.js";
 import { contentsOf } from "./names.js";
-import { ATC, DRUGS, NAME_LETTERS_MIN, RXNORM, SNOMED } from "./tables.js";
+import { ATC, COMPOUND_ENDS, DRUGS, NAME_LETTERS_MIN, RXNORM, SNOMED, STEM_LETTERS_MIN } from "./tables.js";
 import { at, distinct, hasPhrase, words } from "./values.js";
 
 /** @import { Fact } from "./facts.js" */
@@ -13,7 +13,13 @@ import { at, distinct, hasPhrase, words } from "./values.js";
 const list = (text = "") => text.split(/\s+/).filter(Boolean);
 /** @param {string} word */
 const singular = (word) => (word.endsWith("s") ? word.slice(0, -1) : word);
+/** Equal for carbamazepine, Carbamazepin and carbamazepina. @param {string} word */
+function stem(word) {
+  const bare = singular(word).replace(/[aeo]$/, "");
+  return [...bare].length >= STEM_LETTERS_MIN ? bare : singular(word);
+}
 
+const OTHERS = new Set(list(DRUGS.others).map(stem));
 const [GENERIC, NON_DRUGS] = [new Set(list(DRUGS.generic)), new Set(list(DRUGS.nondrugs))];
 const FILLERS = new Set([...GENERIC, ...list(DRUGS.fillers)]);
 const SYNONYMS = new Map(Object.entries(DRUGS.synonyms));
@@ -55,7 +61,15 @@ function drugClass(row) {
 /** @param {string} word */
 const isFiller = (word) => FILLERS.has(word) || FILLERS.has(singular(word));
 /** The words without digits, and with synonyms replaced: `Amoxicillin500mg` has `amoxicillin`. @param {string} name */
-const letters = (name) => words(name.replace(/\d/g, " ")).map((it) => SYNONYMS.get(it) ?? it);
+const letters = (name) => words(name.replace(/\d/g, " ")).map(compared);
+
+/** @param {string} word */
+function compared(word) {
+  const end = COMPOUND_ENDS.find((it) => word.endsWith(it));
+  const bare = (end && word.slice(0, -end.length)) || word;
+  return SYNONYMS.get(bare) ?? bare;
+}
+
 /** Counts UTF-8 bytes, so that two Chinese characters can name a substance. @param {string} word */
 const isLongEnough = (word) =>
   word.length >= NAME_LETTERS_MIN || encodeURI(word).replace(/%../g, "%").length >= NAME_LETTERS_MIN;
@@ -80,24 +94,41 @@ export const isKnown = (substance) => [...allergenMarks(substance)].some((it) =>
 
 /** Whether an allergen's name has foods or materials, and nothing else. @param {string} name */
 export function isNonDrug(name) {
-  const isListed = (/** @type {string} */ it) => NON_DRUGS.has(it) || NON_DRUGS.has(singular(it));
+  const isFood = (/** @type {string} */ it) => NON_DRUGS.has(it) || NON_DRUGS.has(singular(it));
   const all = words(name);
   return (
-    all.some(isListed) &&
-    all.every((it) => isListed(it) || GENERIC.has(it)) &&
+    all.some(isFood) &&
+    all.every((it) => isFood(it) || GENERIC.has(it)) &&
     !hasPhrase(name, "drug,medication,medicine,antibiotic,antibacterial")
   );
 }
 
-/** Equal for names that differ only in strength, form, salt, or a brand such as `[Coumadin]` or `(COUMADIN)`. @param {string} name */
-export function substanceKey(name) {
+/** The words that name substances, without a brand such as `[Coumadin]` or `(COUMADIN)`. @param {string} name */
+function genericWords(name) {
   const outside = name.split(/[[\]]/).filter((_, place) => place % 2 === 0);
   const generic = outside.flatMap((part) =>
     part.split(/[()]/).filter((it, place) => place % 2 === 0 || /\p{Lowercase}/u.test(it)),
   );
-  const named = words(generic.join(" ")).filter((it) => !/^\d/.test(it) && !isFiller(it));
-  return (named.length ? distinct(named).sort() : words(name)).join(" ");
+  const all = words(generic.join(" ")).filter((it) => !/^\d/.test(it));
+  return all.map(compared).filter((it) => !isFiller(it));
 }
+
+/** Equal for names that differ only in strength, form, salt, spelling or brand. @param {string} name */
+export function substanceKey(name) {
+  const named = genericWords(name).map(stem);
+  // A bare code, as in "code 7980 (rxnorm)", has nothing but its number.
+  return (named.length && !name.startsWith("code ") ? distinct(named).sort() : words(name)).join(" ");
+}
+
+/** Whether the table knows every substance in a name. Any other name may be a brand of anything. @param {string} name */
+export function isListed(name) {
+  const isInClass = (/** @type {string[]} */ some) => CLASSES.some((it) => it.isNamed(some.map(singular)));
+  const known = genericWords(name).map((it) => OTHERS.has(stem(it)) || isInClass([it]));
+  return known.includes(true) ? !known.includes(false) : isInClass(letters(name));
+}
+
+/** Whether the table says what it is, by a code or by one of its names. @param {Substance} substance */
+export const isListedSubstance = ({ codes, names }) => CLASSES.some((it) => codes.some(it.has)) || names.some(isListed);
 
 /** @param {Substance} substance */
 export function allergenMarks({ codes, names }) {
@@ -106,11 +137,11 @@ export function allergenMarks({ codes, names }) {
     const [before, singulars] = [marks.size, name.map(singular)];
     const substances = name.filter((it) => !isFiller(it) && isLongEnough(it));
     for (const it of CLASSES) if (it.isNamed(singulars)) marks.add(it.mark);
-    for (const it of substances) marks.add(`word:${singular(it)}`);
+    for (const it of substances) marks.add(`word:${stem(it)}`);
     // "Potassium chloride" and "egg" have no word that names a substance by itself.
     const specific = name.filter((it) => !GENERIC.has(it));
     if (marks.size === before && !substances.length && specific.length)
-      marks.add(`word:${specific.map(singular).join(" ")}`);
+      marks.add(`word:${specific.map(stem).join(" ")}`);
   }
   for (const it of CLASSES) if (codes.some(it.has)) marks.add(it.mark);
   return marks;
@@ -119,7 +150,7 @@ export function allergenMarks({ codes, names }) {
 /** The marks of an allergen, every word and pair of words in the names, and the wider classes. @param {Substance} substance */
 export function drugMarks(substance) {
   const marks = allergenMarks(substance);
-  for (const name of substance.names.map((it) => letters(it).map(singular)))
+  for (const name of substance.names.map((it) => letters(it).map(stem)))
     for (const [place, word] of name.entries())
       marks.add(`word:${word}`).add(`word:${name.slice(place, place + 2).join(" ")}`);
   return [...marks, ...CLASSES.filter((it) => it.narrower.some((mark) => marks.has(mark))).map((it) => it.mark)];

@@ -20,6 +20,7 @@ export const PHRASES = {
   "allergy or intolerance ({0})": "allergy or intolerance – {0}",
   "{0} is taken, and {1} noted: {2}": "{0} is being taken, but {1} recorded: {2}",
   "{0} is ordered, and {1} noted: {2}": "The order for {0} conflicts with what {1} recorded: {2}",
+  "{0} is ordered, and is already listed {1}: {2}": "{0} is already on the medication list {1}: {2}",
   "{0} was done on {1} {2}": "{0} was already done on {1} {2}",
   "{0} of the allergies name no substance, so only their codes were compared.":
     "No substance is named for {0} of the allergies, so the check may have missed a match.",

@@ -6,7 +6,8 @@ import { doses } from "./dosage.js";
 import { componentOf, flagText, isMeasurementField, measurementOf, rangeText, valueText } from "./measurement.js";
 import { contentsOf, namingField, ownConcept, ownName, productReference, targetName } from "./names.js";
 import { statusOf } from "./status.js";
-import { ADMINISTRATIVE, EVENT_DATES, FLAW_TAG, PEOPLE, RECORDED, STATUS_FIELDS } from "./tables.js";
+import { personCalled } from "./subject.js";
+import { ADMINISTRATIVE, CLINICAL_FLAWS, EVENT_DATES, FLAW_TAG, PEOPLE, RECORDED, STATUS_FIELDS } from "./tables.js";
 import { asciiLower, at, clean, compact, firstText, groupBy, isObject, items, joined, stem, word } from "./values.js";
 
 /** @import { Fact } from "./facts.js" */
@@ -62,11 +63,12 @@ export function describe(writer, resource, topic) {
 }
 
 /** A copy of a fact's entry, with its texts in the writer's wording. @param {Writer} writer @param {Fact} fact @returns {Entry} */
-export function reworded(writer, { plain, resource, topic, codes, type }) {
-  const name = titleOf(writer, resource, topic);
+export function reworded(writer, { plain, resource, codes, type, person, kind }) {
+  const name = titleOf(writer, resource, kind);
   const { status, certainty } = statusOf(resource, writer.wording);
   const entry = { ...plain };
   entry.name = name || unnamed(type, writer.wording);
+  if (person) entry.name = aboutOther(writer, entry.name, person);
   entry.status &&= status;
   entry.certainty &&= certainty;
   entry.dose &&= doses(writer, resource);
@@ -74,11 +76,21 @@ export function reworded(writer, { plain, resource, topic, codes, type }) {
   entry.value &&= valueText(writer, resource);
   entry.flag &&= flagText(resource, writer.wording);
   entry.range &&= rangeText(writer, resource);
-  entry.components &&= items(resource.component).map((it) => componentOf(writer, it));
+  // The series decides on the quantity's unit, and a correction on whether there is one.
+  entry.components &&= entry.components.map(({ quantity, critical }, place) =>
+    Object.assign(
+      { name: "" },
+      compact({ ...componentOf(writer, items(resource.component)[place]), quantity, critical }),
+    ),
+  );
   entry.attachments &&= attachmentsOf(writer, resource);
   entry.details &&= detailsOf(writer, resource, name, otherName(codes, name));
   return entry;
 }
+
+/** @param {Writer} writer @param {string} name @param {Fhir} person */
+export const aboutOther = (writer, name, person) =>
+  writer.wording.say("{0} (about {1})", name, personCalled(writer, person));
 
 /** A directive that has only a code says what it is. @param {Writer} writer @param {Fhir} resource @param {string} topic */
 function titleOf(writer, resource, topic) {
@@ -164,8 +176,9 @@ function reactionsOf(writer, allergy) {
   return reactions.filter(Boolean);
 }
 
-/** The tags with which sync marked formal flaws. @param {Item} item */
-export const flawTags = (item) => at(item.value, "meta.tag").filter((it) => it?.system === FLAW_TAG);
+/** The tags with which sync marked flaws that can change what a resource says. @param {Item} item */
+export const flawTags = (item) =>
+  at(item.value, "meta.tag").filter((it) => it?.system === FLAW_TAG && CLINICAL_FLAWS.includes(it.code));
 
 /** @param {Writer} writer @param {Item} item @param {Fhir} resource the item's own, or one that it contains @returns {Source} */
 export function sourceOf(writer, { name, sheet }, resource, personName = targetName) {

@@ -1,11 +1,17 @@
 // The facts of a chart. Two resources are merged only if every clinical field is equal: a duplicate is better than a loss.
 
+import { specificTokens } from "./concept.js";
+import { applyCorrections } from "./corrections.js";
 import { digest } from "./digest.js";
-import { ADMINISTRATIVE_FIELDS, describe, flawTags, sourceOf, unnamed } from "./entry.js";
+import { ADMINISTRATIVE_FIELDS, aboutOther, describe, flawTags, sourceOf, unnamed } from "./entry.js";
+import { Panels } from "./panels.js";
 import { ROLES } from "./store.js";
+import { otherPerson } from "./subject.js";
+import { applyTimelines } from "./timeline.js";
 import { TOPICS, topicOf } from "./topic.js";
 import {
   clean,
+  compact,
   compare,
   distinct,
   fieldsOf,
@@ -42,6 +48,14 @@ export class Fact {
   when;
   /** The entry in a display language. @type {Entry | undefined} */
   shown;
+  /** The Reference to the other person whom it is about. @type {Fhir} */
+  person;
+  /** The finding that a result belongs to, such as the organism of a susceptibility. */
+  finding = "";
+  /** Whether a later order or version has taken its place. */
+  isReplaced = false;
+  /** @type {((wording: Wording) => string)[]} */
+  remarks = [];
   #identity = "";
 
   /** @param {Writer} writer @param {Fhir} resource @param {Topic} topic */
@@ -49,15 +63,43 @@ export class Fact {
     this.writer = writer;
     this.resource = resource;
     this.topic = topic;
+    /** Its topic if it were the patient's own. */
+    this.kind = topic;
     /** The entry as `$chart` has it. */
     this.plain = describe(writer, resource, topic);
     this.type = this.plain.type;
     this.name = this.plain.name;
     this.codes = this.plain.codes ?? [];
+    this.tokens = specificTokens(this.codes);
     this.status = this.plain.status ?? "";
     this.mayApply = this.plain.phase === "current" || this.plain.phase === "unknown";
     this.isUnnamed = this.name.startsWith("Unnamed") && this.name === unnamed(this.type, PLAIN);
     this.isCritical = !!(this.plain.critical || this.plain.components?.some((it) => it.critical));
+  }
+
+  /** Adds whose fact it is, and what it belongs to. Both must be known before equal facts are merged. @param {Panels} panels */
+  place(panels) {
+    this.person = otherPerson(this.writer, this.resource);
+    if (this.person) {
+      this.plain.name = aboutOther(this.writer, this.name, this.person);
+      [this.name, this.topic, this.isUnnamed] = [this.plain.name, "OtherPerson", false];
+    }
+    this.finding = panels.finding(this.resource, PLAIN);
+    if (this.finding) this.remark((w) => w.say("belongs to {0}", panels.finding(this.resource, w)));
+    return this;
+  }
+
+  /** @param {(wording: Wording) => string} text */
+  remark(text) {
+    this.remarks.push(text);
+    this.plain.remarks ??= [];
+    this.plain.remarks.push(text(PLAIN));
+  }
+
+  /** @param {(wording: Wording) => string} by */
+  replace(by) {
+    [this.isReplaced, this.mayApply, this.isCritical, this.plain.phase] = [true, false, false, "past"];
+    this.remark(by);
   }
 
   /** Completes it with all the resources that state it. @param {Origin[]} origins */
@@ -111,6 +153,7 @@ export class Fact {
 /** The newest first. @param {Store} store */
 export function factsOf(store) {
   const described = describedDevices(store);
+  const panels = new Panels(store);
   /** @type {Fact[]} */
   const all = [];
   for (const item of inKeyOrder(store.items)) {
@@ -120,13 +163,17 @@ export function factsOf(store) {
       const topic = topicOf(resource);
       if (!topic || described.has(resource)) continue;
       store.guarded(item.sheet, resource.resourceType, () => {
-        const fact = new Fact(writer, resource, topic);
-        fact.origins.push({ item, resource, source: sourceOf(writer, item, resource) });
+        const fact = new Fact(writer, resource, topic).place(panels);
+        const source = compact({ ...sourceOf(writer, item, resource), partOf: panels.parent(resource) });
+        fact.origins.push({ item, resource, source });
         all.push(fact);
       });
     }
   }
-  return merged(all);
+  const facts = merged(all);
+  applyCorrections(facts);
+  applyTimelines(facts, store.now);
+  return facts;
 }
 
 /** Each comparison is made only among the facts that the cheaper one before it could not tell apart. @param {Fact[]} all */

@@ -1,19 +1,29 @@
 // What a chart is known to lack: records that give nothing, and references that lead nowhere.
 
 import { contentsOf } from "./names.js";
-import { SECTIONS } from "./tables.js";
-import { compact, distinct, ensure, firstText, inKeyOrder, items, sortedBy, texts } from "./values.js";
+import { EMPTY_WORDS, SECTIONS } from "./tables.js";
+import { compact, distinct, ensure, firstText, inKeyOrder, items, sortedBy, texts, word, words } from "./values.js";
 import { PLAIN } from "./wording.js";
 
 /** @import { Fact } from "./facts.js" */
 /** @import { Item } from "./item.js" */
 /** @import { Sheet } from "./store.js" */
-/** @import { Missing } from "./types.js" */
+/** @import { Fhir, Missing } from "./types.js" */
 /** @import { Wording } from "./wording.js" */
 /** @typedef {{ reason: Missing["reason"], record: string, types: string[], text: (wording: Wording) => string }} Gap */
 /** @typedef {(wording: Wording, record: string) => string} Sentence */
 
-const REASONS = ["unopened", "tooLarge", "notFhir", "malformed", "partial", "replaced", "notDelivered", "unresolved"];
+const REASONS = [
+  "unopened",
+  "tooLarge",
+  "notFhir",
+  "malformed",
+  "partial",
+  "replaced",
+  "notDelivered",
+  "unresolved",
+  "outdated",
+];
 
 /** @param {Sheet} sheet @param {Gap["reason"]} reason @param {Sentence} sentence @param {string[]} types @returns {Gap} */
 const gap = (sheet, reason, sentence, types = []) => ({
@@ -59,14 +69,15 @@ export function reported({ sheet, value }) {
 
 /** What the facts refer to and the chart does not have, once for each record. @param {Fact[]} facts */
 export function unresolved(facts) {
-  /** @type {Map<Sheet, Set<string>>} */
+  /** @type {Map<string, Set<string>>} */
   const topics = new Map();
-  for (const fact of facts) for (const { sheet } of fact.items) ensure(topics, sheet, () => new Set()).add(fact.topic);
+  for (const fact of facts)
+    for (const { sheet } of fact.items) ensure(topics, PLAIN.author(sheet.author), () => new Set()).add(fact.topic);
   /** @type {Map<string, Gap>} */
   const gaps = new Map();
   for (const fact of facts)
     for (const { sheet } of fact.items)
-      for (const [sentence, type] of lacking(fact).concat(uncoded(fact, topics.get(sheet)))) {
+      for (const [sentence, type] of lacking(fact).concat(uncoded(fact, topics.get(PLAIN.author(sheet.author))))) {
         const found = gap(sheet, "unresolved", sentence);
         const kept = ensure(gaps, found.text(PLAIN), () => found);
         kept.types = distinct([...kept.types, type]);
@@ -75,9 +86,12 @@ export function unresolved(facts) {
 }
 
 /** @param {Fact} fact */
-function lacking({ topic, type, writer, resource, plain }) {
+function lacking({ topic, type, writer, resource, plain, person }) {
   /** @type {[Sentence, string][]} */
   const found = [];
+  // A person who is contained in the resource was named on purpose.
+  if (person && !writer.resolve(person))
+    found.push([(w, it) => w.say("{0} has entries that name another patient. They are listed apart.", it), type]);
   if (topic === "Medication" && contentsOf(writer, resource).isIncomplete)
     found.push([(w, it) => w.say("{0} refers to a drug or an ingredient that is not in the chart.", it), type]);
   if (
@@ -94,21 +108,27 @@ function lacking({ topic, type, writer, resource, plain }) {
   return found;
 }
 
-/** The sections of a document whose entries are not in the chart. @param {Fact} fact @param {Set<string>} [topics] of its record @returns {[Sentence, string][]} */
+/** The sections of a document whose entries are not in the chart. @param {Fact} fact @param {Set<string>} [topics] of its author @returns {[Sentence, string][]} */
 function uncoded({ resource, writer }, topics) {
   return items(resource.section).flatMap((section) => {
     const known = SECTIONS.find(([code]) => texts(section, "code.coding.code").includes(code));
     if (!known) return [];
     const [, what, topic, type] = known;
-    const isOnlyText = section.text !== undefined && section.emptyReason === undefined && !topics?.has(topic);
-    if (!isOnlyText && items(section.entry).every((it) => writer.resolve(it))) return [];
-    return [
-      [
-        (w, it) => w.say("{0} has a document that gives {1} only as text. Read it among the notes.", it, w.term(what)),
-        type,
-      ],
-    ];
+    const isOnlyText = section.emptyReason === undefined && !topics?.has(topic) && saysSomething(writer, section);
+    const lacksEntry = items(section.entry).some((it) => !writer.resolve(it));
+    /** @type {Sentence} */
+    const sentence = (w, it) =>
+      lacksEntry
+        ? w.say("{0} has a document that lists {1} which are not in the chart.", it, w.term(what))
+        : w.say("{0} has a document that gives {1} only as text. Read it among the notes.", it, w.term(what));
+    return isOnlyText || lacksEntry ? [[sentence, type]] : [];
   });
+}
+
+/** Whether a section's narrative has more than its title, or than a statement that there is nothing. @param {Fact["writer"]} writer @param {Fhir} section */
+function saysSomething(writer, section) {
+  const empty = new Set([...words(word(section.title)), ...EMPTY_WORDS.split(" ")]);
+  return words(writer.text(section.text)).some((it) => !empty.has(it));
 }
 
 /** @param {Gap[]} gaps @param {Wording} wording @returns {Missing[]} */

@@ -11,12 +11,13 @@ import { invalid } from "../error.js";
 import { deniedScope } from "./denials.js";
 import { displayWording } from "./display.js";
 import { factsOf } from "./facts.js";
-import { boundOf, isFlagged } from "./measurement.js";
+import { boundOf, isFlagged, quantityOf } from "./measurement.js";
 import { chartOf } from "./model.js";
 import { forbids } from "./services.js";
-import { Store, seconds } from "./store.js";
+import { Store } from "./store.js";
 import { ORDERS } from "./tables.js";
-import { items, texts } from "./values.js";
+import { converted } from "./units.js";
+import { choice, items, texts } from "./values.js";
 import { check } from "./warnings.js";
 import { PLAIN } from "./wording.js";
 
@@ -47,12 +48,7 @@ function behind(map, key) {
 export async function buildChart(input, display) {
   const wording = display ? await displayWording(display) : PLAIN;
   const store = new Store(input);
-  const model = {
-    store,
-    facts: factsOf(store),
-    wording,
-    now: input.now === undefined ? undefined : seconds(input.now),
-  };
+  const model = { store, facts: factsOf(store), wording };
   const chart = chartOf(model);
   MODELS.set(chart, model);
   for (const fact of model.facts) {
@@ -89,8 +85,11 @@ export function rangeOf(part) {
   /** @type {{ low?: number, high?: number }} */
   const range = {};
   for (const side of /** @type {const} */ (["low", "high"])) {
-    const bound = part.quantity && boundOf(behind(PARTS, part).element, side, part.quantity.unit);
-    if (bound) range[side] = Number(bound);
+    // A bound without a unit is in the one that the source gave the value in.
+    const { element } = behind(PARTS, part);
+    const { unit } = quantityOf(choice(element, "value")) ?? {};
+    const value = part.quantity && boundOf(element, side, unit);
+    if (value) range[side] = Number(converted({ value, unit }, part.quantity?.unit)?.value);
   }
   return range;
 }

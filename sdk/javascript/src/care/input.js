@@ -1,6 +1,7 @@
 // The input of a chart, with the authors' organisations and roles from the ledger.
 
 import { invalid, untrusted } from "../error.js";
+import { SYSTEM_MARK } from "./tables.js";
 import { ensure, string } from "./values.js";
 
 /** @import { Bytes } from "../bytes.js" */
@@ -12,6 +13,8 @@ import { ensure, string } from "./values.js";
 /** The most answers of the ledger that are remembered for one reader. */
 const ANSWERS_MAX = 10_000;
 const LOOKUPS_AT_ONCE = 6;
+/** Enough for the mark of a synchronised record, with the longest name. */
+const MARKED_BYTES = 128;
 /** @type {WeakMap<Person, Map<string, Promise<unknown>>>} */
 const ANSWERS = new WeakMap();
 
@@ -75,6 +78,20 @@ async function inputRecord(person, { record, content, error }, purpose) {
   };
 }
 
+/** Asks the ledger once for each synchronised system how current it is. @param {Person} person @param {InputRecord[]} records @param {Purpose} purpose */
+async function addFeeds(person, records, purpose) {
+  /** @type {Map<string, Promise<{ read?: number | null, ended?: boolean }>>} */
+  const states = new Map();
+  for (const record of records) {
+    const head = record.content ? new TextDecoder().decode(record.content.subarray(0, MARKED_BYTES)) : "";
+    const name = head.startsWith(SYSTEM_MARK) && /^[a-z\d.-]{1,64}(?=")/i.exec(head.slice(SYSTEM_MARK.length))?.[0];
+    if (!name) continue;
+    // A system whose state cannot be read is shown with the date of its newest record.
+    const ask = () => person.contracts.records.getFeed(record.id, name, purpose).catch(() => ({}));
+    record.feed = { name, ...(await ensure(states, `${record.firstAuthor?.id}/${name}`, ask)) };
+  }
+}
+
 /**
  * The input for `buildChart`. Retracted and erased records are left out, and one whose history cannot be read counts as unopened.
  * @param {Person} person the reader @param {string} patient @param {Opened[]} opened
@@ -90,5 +107,6 @@ export async function chartInput(person, patient, opened, purpose = person.id ==
     for (const [at, it] of queue) records[at] = await inputRecord(person, it, purpose);
   };
   await Promise.all(Array.from({ length: LOOKUPS_AT_ONCE }, work));
+  await addFeeds(person, records, purpose);
   return { patient, records };
 }

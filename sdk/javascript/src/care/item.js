@@ -2,6 +2,7 @@
 // An id consists of the patient's, a marker of the author and a hash of the address, so no author can replace another's resource.
 
 import { digest } from "./digest.js";
+import { leadsTo } from "./owner.js";
 import { ABOUT, PROVENANCE_LABELS } from "./tables.js";
 import { inKeyOrder, items, sortedJson, target, unversioned, word } from "./values.js";
 import { moments } from "./when.js";
@@ -64,6 +65,7 @@ export class Item {
     this.isOlder = resource.isOlder;
     this.isByPractitioner = sheet.author.role === "practitioner";
     this.address = addressOf(sheet, resource);
+    this.local = `${sheet.id}/${type}/${id}`;
     this.id = type === "Patient" ? sheet.patient : isNative ? id : sheet.prefix + digest(this.address, 18);
     this.name = `${type}/${this.id}`;
     const named = fullUrl && target(fullUrl);
@@ -122,7 +124,7 @@ export class Item {
 
   /** @param {string} reference */
   #lead(reference) {
-    const { names, id, patient } = this.sheet;
+    const { names, id, patient, owners } = this.sheet;
     const exact = names.get(unversioned(reference));
     if (exact) return exact;
     const name = target(reference);
@@ -137,6 +139,7 @@ export class Item {
     const isSubject =
       (!name || name.startsWith("Patient/")) &&
       !reference.startsWith("#") &&
+      (!owners.length || owners.some((it) => leadsTo(reference, it))) &&
       ABOUT.some((field) => items(this.#resource.json.value[field]).some((it) => it?.reference === reference));
     return isSubject ? `Patient/${patient}` : reference;
   }

@@ -1,8 +1,9 @@
 // The value of a result or of one of its components, with the laboratory's flag and range.
 
-import { codesOf, conceptName, otherName } from "./concept.js";
+import { codesOf, conceptName } from "./concept.js";
 import { compareDecimals, decimal } from "./decimal.js";
-import { CRITICAL_WORDS, FLAGS } from "./tables.js";
+import { flagsOf } from "./flags.js";
+import { converted } from "./units.js";
 import {
   choice,
   clean,
@@ -23,7 +24,6 @@ import { PLAIN } from "./wording.js";
 /** @import { Wording } from "./wording.js" */
 /** @import { Writer } from "./writer.js" */
 
-const MEANINGS = new Map(FLAGS);
 const UNREMARKABLE =
   /^(normal|negative|not detected|susceptible|non-?reactive|within (the )?(normal|reference)( \w+)?)($| \()/i;
 
@@ -43,7 +43,11 @@ export function valueText(writer, part) {
 }
 
 /** @param {Fhir} part @param {Wording} wording */
-export const flagText = (part, wording) => joined(flagsOf(part, wording), ", ");
+export const flagText = (part, wording) =>
+  joined(
+    flagsOf(part, wording).map((it) => it.text),
+    ", ",
+  );
 /** @param {Writer} writer @param {Fhir} part */
 export const rangeText = (writer, part) =>
   joined(
@@ -53,15 +57,18 @@ export const rangeText = (writer, part) =>
 
 /** Its empty fields are not removed yet. @param {Writer} writer @param {Fhir} part @returns {Measurement} */
 export function measurementOf(writer, part) {
-  const flag = flagText(part, writer.wording);
+  const flags = flagsOf(part, writer.wording);
   const quantity = quantityOf(choice(part, "value"));
   return {
     value: valueText(writer, part),
     quantity,
-    flag,
-    critical: (flag && isCritical(flagText(part, PLAIN))) || undefined,
+    flag: joined(
+      flags.map((it) => it.text),
+      ", ",
+    ),
+    critical: flags.some((it) => it.isCritical) || undefined,
     range: rangeText(writer, part),
-    outsideRange: quantity && !flag ? outside(quantity, part) : undefined,
+    outsideRange: quantity && !flags.some((it) => it.isUnderstood) ? outside(quantity, part) : undefined,
   };
 }
 
@@ -75,14 +82,14 @@ export function componentOf(writer, part) {
 }
 
 /** @param {Fhir} value @returns {Measurement["quantity"]} */
-function quantityOf(value) {
+export function quantityOf(value) {
   const number = decimal(typeof value === "number" ? value : value?.value);
   return number
     ? compact({ value: number, unit: clean(string(value.code) ?? value.unit), comparator: clean(value.comparator) })
     : undefined;
 }
 
-/** A bound of the normal range, if there is just one range and it is in the value's unit. @param {Fhir} part @param {"low" | "high"} side @param {string} [unit] */
+/** A bound of the normal range, if there is just one range and it can be given in the `unit`. @param {Fhir} part @param {"low" | "high"} side @param {string} [unit] */
 export function boundOf(part, side, unit) {
   const ranges = items(part?.referenceRange);
   const given = ranges[0]?.[side];
@@ -93,7 +100,7 @@ export function boundOf(part, side, unit) {
     !bound.comparator &&
     ["", "1"].includes(clean(string(given.unit) ?? given.code)) &&
     (typeof given.value === "number" || clean(given.value) === bound.value);
-  return isBare || bound.unit === unit ? bound.value : undefined;
+  return isBare ? bound.value : converted(bound, unit)?.value;
 }
 
 /** Only the text's first word counts, because "0.6 to 1.2, toxic above 1.5" describes a normal range. @param {Fhir} range */
@@ -109,35 +116,12 @@ function outside({ value, unit, comparator }, part) {
   return low && compareDecimals(value, low) < 0 ? "below" : undefined;
 }
 
-/** The meaning of each standard code, and the laboratory's own words if they say something else. @param {Fhir} part @param {Wording} w */
-function flagsOf(part, w) {
-  return items(part?.interpretation).map((concept) => {
-    const [own, codes] = [conceptName(concept), texts(concept, "coding.code")];
-    const meaning = [...codes, own].map((it) => MEANINGS.get(it)).find(Boolean);
-    if (!meaning) return joined([conceptName(concept, w), otherName(codesOf(concept), own)], ", ");
-    const addsNothing =
-      codes.includes(own) ||
-      MEANINGS.has(own) ||
-      own
-        .toLowerCase()
-        .split(" ")
-        .every((it) => meaning.includes(it));
-    return addsNothing ? w.term(meaning) : `${w.term(meaning)} (${conceptName(concept, w)})`;
-  });
-}
-
 /** Whether the laboratory gave a flag other than "normal", "negative" and their like. @param {Fhir} part */
-export const isFlagged = (part) => flagsOf(part, PLAIN).some((it) => it && !UNREMARKABLE.test(it));
+export const isFlagged = (part) => flagsOf(part, PLAIN).some(({ text }) => text && !UNREMARKABLE.test(text));
 
 /** @param {Fhir} quantity */
 const isOnlyUnit = (quantity) =>
   isObject(quantity) && fieldsOf(quantity).every((it) => ["unit", "system", "code"].includes(it));
-
-/** @param {string} flag */
-function isCritical(flag) {
-  const all = flag.toLowerCase().split(/\P{Alphabetic}/u);
-  return all.some((it) => CRITICAL_WORDS.includes(it)) && !all.includes("not") && !all.includes("non");
-}
 
 /** `6.9 mmol/L, CRITICALLY HIGH, range 3.5 to 5.1`, and the same for each component. @param {Entry} entry @param {Wording} w */
 export function valuesText(entry, w) {

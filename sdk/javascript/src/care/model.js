@@ -1,6 +1,7 @@
 // The chart by topic, as `$chart` gives it.
 
-import { disagreements, resultAlerts, retractions } from "./conflicts.js";
+import { disagreements, drugConflicts, resultAlerts, retractions } from "./conflicts.js";
+import { criticalResults } from "./critical.js";
 import { sourceOf } from "./entry.js";
 import { missingOf, unresolved } from "./gaps.js";
 import { demographicsOf, personAlerts } from "./person.js";
@@ -18,7 +19,7 @@ import { Writer } from "./writer.js";
 /** @import { Store } from "./store.js" */
 /** @import { Alert, Chart } from "./types.js" */
 /** @import { Wording } from "./wording.js" */
-/** @typedef {{ store: Store, facts: Fact[], wording: Wording, now?: number }} Model */
+/** @typedef {{ store: Store, facts: Fact[], wording: Wording }} Model */
 /** An alert that can be worded in any language. @typedef {Pick<Alert, "kind" | "severity"> & { text: (wording: Wording) => string, items: Item[] }} Finding */
 
 const KINDS = ["death", "identity", "allergy", "prohibition", "criticalResult", "conflict", "repeatedTest"];
@@ -34,7 +35,9 @@ export function chartOf({ store, facts: all, wording }) {
     ...openOrderAlerts(facts),
     ...retractions(facts, inError),
     ...personAlerts(store.registrations),
-    ...[of("Allergy"), of("Problem"), of("Medication")].flatMap(disagreements),
+    ...[of("Allergy"), of("Problem")].flatMap(disagreements),
+    ...drugConflicts(of("Medication"), store.now),
+    ...criticalResults([...results, ...vitalSigns]),
     ...[...results, ...vitalSigns].flatMap(resultAlerts),
   ];
   const entries = (/** @type {Fact[]} */ some) => some.map((it) => wording.entry(it));
@@ -44,6 +47,7 @@ export function chartOf({ store, facts: all, wording }) {
     patient: patientOf(store),
     alerts: alertsOf(findings, wording),
     missing: missingOf([...store.gaps, ...unresolved(facts)], wording),
+    sources: store.origins.map(({ record: _record, ...it }) => ({ ...it, text: it.text(wording) })),
     allergies: entries(of("Allergy")),
     problems: entries(of("Problem")),
     medications: entries(of("Medication")),
@@ -56,7 +60,7 @@ export function chartOf({ store, facts: all, wording }) {
     flags: entries(of("Flag")),
     encounters: entries(of("Encounter")),
     notes: entries(of("Note")),
-    other: entries(of("Other")),
+    other: entries([...of("Other"), ...of("OtherPerson")]),
     enteredInError: entries(inError),
   };
 }

@@ -1,7 +1,8 @@
 // Who the patient is, and where the hospitals disagree about that.
 
 import { humanName } from "./names.js";
-import { FILLED, POOLED } from "./tables.js";
+import { haveDifferentNumbers } from "./owner.js";
+import { COMPARED_MAX, FILLED, POOLED } from "./tables.js";
 import { clean, compact, distinct, items, joined, sortedBy, sortedJson, string } from "./values.js";
 
 /** @import { Item } from "./item.js" */
@@ -10,13 +11,12 @@ import { clean, compact, distinct, items, joined, sortedBy, sortedJson, string }
 /** @import { Wording } from "./wording.js" */
 /** @typedef {Demographics & { item: Item }} Said */
 
+/** @param {Fhir} patient */
+export const isReplaced = (patient) => items(patient.link).some((it) => it?.type === "replaced-by");
+
 /** The most authoritative first. @param {Item[]} registrations */
 export const byAuthority = (registrations) =>
-  sortedBy(registrations, (it) => [
-    it.isByPractitioner,
-    !items(it.value.link).some((link) => link?.type === "replaced-by"),
-    it.changed(),
-  ]).reverse();
+  sortedBy(registrations, (it) => [it.isByPractitioner, !isReplaced(it.value), it.changed()]).reverse();
 
 /** The chart's one Patient. What patients enter counts only until a practitioner registers them. @param {string} id @param {Item[]} registrations @returns {Fhir} */
 export function combined(id, registrations) {
@@ -57,7 +57,23 @@ export function personAlerts(registrations) {
       all.filter((it) => it.gender !== "unknown"),
       "gender",
     ),
+    ...numbers(registrations),
   ];
+}
+
+/** One issuer gives a person one number. A merge explains a second one. @param {Item[]} registrations @returns {Finding[]} */
+function numbers(registrations) {
+  const own = registrations.filter((it) => it.isByPractitioner).slice(0, COMPARED_MAX);
+  const hospital = (/** @type {Item} */ it) => it.sheet.author.organisation;
+  const merging = new Set(own.filter((it) => it.value.link !== undefined).map(hospital));
+  const all = own.filter((it) => !merging.has(hospital(it)));
+  const differing = all.filter((one) => all.some((it) => haveDifferentNumbers(one.value, it.value)));
+  const text = (/** @type {Wording} */ w) =>
+    w.say(
+      "The patient has different record numbers of one issuer {0}. Check that all records are of one person.",
+      distinct(sortedBy(differing, hospital).map((it) => w.whence(it.sheet.author))).join(w.say(" and ")),
+    );
+  return differing.length ? [{ kind: "identity", severity: "high", text, items: differing }] : [];
 }
 
 /** @param {Said[]} all @returns {Finding[]} */

@@ -2,14 +2,16 @@
 
 import { isGeneral, token } from "./concept.js";
 import { compareDecimals } from "./decimal.js";
-import { FAILURES, FUTURE_MAX_S, LOINC, NEUTRAL_WORDS, UNSETTLED } from "./tables.js";
-import { distinct, ensure, groupBy, hasPhrase, inKeyOrder, sortedBy, sortedJson, words } from "./values.js";
+import { FAILURES, FUTURE_MAX_S, LOINC, NEUTRAL_WORDS, QUALIFIERS, UNSETTLED } from "./tables.js";
+import { converted, scaleOf } from "./units.js";
+import { distinct, ensure, groupBy, hasPhrase, inKeyOrder, joined, sortedBy, sortedJson, words } from "./values.js";
 import { isBefore } from "./when.js";
+import { PLAIN } from "./wording.js";
 
 /** @import { Fact } from "./facts.js" */
-/** @import { Code, Series } from "./types.js" */
+/** @import { Code, Component, Series } from "./types.js" */
 /** @typedef {{ newest: Fact, latest: Fact[], earlier: Fact[], trend: Series["trend"] }} History */
-/** The words of a set of LOINC codes, and the codes that each other system puts beside them. @typedef {{ words: Set<string>, beside: Map<string, Set<string>> }} Usage */
+/** The words of a set of LOINC codes, and the codes that each other system puts beside them. @typedef {{ words: Set<string>, beside: Map<string, Set<string>>, hasSeveralNames?: boolean }} Usage */
 
 /** @param {Code} code */
 const isStandard = (code) => code.system === LOINC && !isGeneral(code);
@@ -48,6 +50,7 @@ export function seriesOf(facts) {
     for (const word of fact.codes.filter(isStandard).flatMap((it) => words(it.display ?? ""))) usage.words.add(word);
     for (const [system, codes] of otherCodes(fact)) ensure(usage.beside, system, () => new Set()).add(codes);
   }
+  noteNames(alike, usages);
   /** @type {Map<Fact, string>} */
   const tests = new Map();
   for (const same of alike) {
@@ -55,7 +58,25 @@ export function seriesOf(facts) {
     for (const fact of same) tests.set(fact, test);
   }
   const all = inKeyOrder(groupBy(facts, (it) => tests.get(it) + contextKey(it))).map(historyOf);
-  return sortedBy(all, (it) => [!it.latest.some((fact) => fact.isCritical), it.newest.name.toLowerCase()]);
+  // A susceptibility follows its organism.
+  const name = (/** @type {History} */ it) => joined([it.latest[0]?.finding, it.newest.name], " ").toLowerCase();
+  return sortedBy(all, (it) => [!it.latest.some((fact) => fact.isCritical), name(it)]);
+}
+
+/** The words of a name that the code's own names lack. @param {Fact} fact @param {Usage} [usage] */
+const addedWords = (fact, usage) => distinct(words(fact.name).filter((it) => !usage?.words.has(it))).sort();
+
+/** A hospital that has several names for one code may mean several tests. @param {Fact[][]} alike @param {Map<string, Usage>} usages */
+function noteNames(alike, usages) {
+  /** @type {Map<string, string>} */
+  const names = new Map();
+  for (const same of alike) {
+    const [code, usage] = [loincOf(same[0]), usages.get(loincOf(same[0]))];
+    const added = `${addedWords(same[0], usage)}`;
+    for (const author of new Set(same.flatMap((it) => it.plain.sources).map((it) => PLAIN.author(it))))
+      if (usage && ensure(names, `${code}${same[0].type} ${author}`, () => added) !== added)
+        usage.hasSeveralNames = true;
+  }
 }
 
 /**
@@ -67,16 +88,38 @@ function testKey(fact, usage) {
   // A code system that has two codes for one LOINC code knows two tests.
   const separating = otherCodes(fact).filter(([system]) => usage?.beside.get(system)?.size !== 1);
   const codes = separating.map(([system, list]) => `(${quoted([system])}, [${list}])`).join(", ");
-  const name = distinct(words(fact.name).filter((it) => !usage?.words.has(it))).sort();
+  // Otherwise the code outranks the name, as with "Creatinine" and "CREAT".
+  const isQualifier = (/** @type {string} */ it) => /^\d/.test(it) || QUALIFIERS.split(" ").includes(it);
+  const name = addedWords(fact, usage).filter((it) => !usage || usage.hasSeveralNames || isQualifier(it));
   return `${loincOf(fact)}("${fact.type}", ${fact.items[0].isByPractitioner}, [${codes}], {${quoted(name)}}, `;
 }
 
 /** @param {Fact} fact */
 function contextKey(fact) {
   const valued = fact.plain.components?.filter((it) => it.value);
-  const parts = valued?.map((it) => it.codes?.filter(isStandard).map(token)[0] ?? it.name.toLowerCase());
+  const parts = valued?.map(componentKey);
   const context = `${fact.detail("site")}\0${fact.detail("specimen")}\0${fact.detail("focus")}`.toLowerCase();
-  return `{${parts ? quoted(distinct(parts).sort()) : ""}})\0${fact.isUnnamed ? sortedJson(fact.resource) : ""}\0${context}`;
+  return `{${parts ? quoted(distinct(parts).sort()) : ""}})\0${fact.isUnnamed ? sortedJson(fact.resource) : ""}\0${context}\0${fact.finding.toLowerCase()}`;
+}
+
+/** @param {Component} part */
+const componentKey = (part) => part.codes?.filter(isStandard).map(token)[0] ?? part.name.toLowerCase();
+
+/** Converts each quantity to the newest unit of its dimension. The value's text stays as the source wrote it. @param {Fact[]} facts */
+function inOneUnit(facts) {
+  /** @type {Map<string, string>} */
+  const newest = new Map();
+  for (const { plain } of facts)
+    for (const part of [plain, ...(plain.components ?? [])]) {
+      if (!part.quantity) continue;
+      const { unit = "" } = part.quantity;
+      const key = `${part === plain ? "" : componentKey(part)}\0${scaleOf(unit).dimension}`;
+      part.quantity =
+        converted(
+          part.quantity,
+          ensure(newest, key, () => unit),
+        ) ?? part.quantity;
+    }
 }
 
 /** Those that pass the test, or all if none does. @param {Fact[]} facts @param {(fact: Fact) => unknown} test */
@@ -84,6 +127,7 @@ const preferring = (facts, test) => (facts.some(test) ? facts.filter(test) : fac
 
 /** @param {Fact[]} facts @returns {History} */
 function historyOf(facts) {
+  inOneUnit(facts);
   const valid = new Set(facts.filter(isValid));
   // A text does not displace a number, and a result that only says when it was issued may be of an older specimen.
   const candidates = preferring(
@@ -93,7 +137,9 @@ function historyOf(facts) {
   const last = candidates.find((it) => !UNSETTLED.includes(it.status)) ?? candidates[0] ?? facts[0];
   // Reports with one code can be about different organs, so each conclusion stays.
   const conclusions = new Set([""]);
+  const isAllReplaced = facts.every((it) => it.isReplaced);
   const byAge = groupBy(facts, (fact) => {
+    if (fact.isReplaced) return isAllReplaced;
     const known = conclusions.size;
     return conclusions.add(conclusionOf(fact)).size > known || !isBefore(fact.when, last.when);
   });
@@ -120,7 +166,8 @@ export function hasValue(fact) {
 }
 
 /** Whether a result can take the place of an older one. @param {Fact} fact */
-function isValid(fact) {
+export function isValid(fact) {
+  if (fact.isReplaced) return false;
   const isDated = fact.items.some((it) => fact.when && fact.when[0] <= it.sheet.stored + FUTURE_MAX_S);
   return isDated && hasValue(fact) && !saysFailure(fact) && fact.status !== "cancelled" && fact.status !== "registered";
 }

@@ -20,6 +20,7 @@ const placesOf = (fact) => new Set(fact.plain.sources.map((it) => PLAIN.author(i
 
 /** A test that gave no value is a reason to repeat it. @param {Fact} fact */
 const isDone = (fact) =>
+  !fact.isReplaced &&
   DONE.includes(fact.status) &&
   (fact.topic === "Procedure" ||
     (fact.topic === "Result" && !saysFailure(fact) && fact.resource.dataAbsentReason === undefined));

@@ -4,7 +4,7 @@ import { conceptName } from "./concept.js";
 import { flawTags, reworded, sourceOf } from "./entry.js";
 import { ownName } from "./names.js";
 import { COMPOUND_FIELDS, RESOURCE_TYPES } from "./tables.js";
-import { capitalised, clean, distinct, ensure, inWords, isObject, items, joined, stem } from "./values.js";
+import { capitalised, clean, compact, distinct, ensure, inWords, isObject, items, joined, stem } from "./values.js";
 import { Writer } from "./writer.js";
 
 /** @import { Fact } from "./facts.js" */
@@ -31,8 +31,7 @@ const REFERENCE = new RegExp(`^(?:${RESOURCE_TYPES.join("|")})/[\\w.-]+$`);
 const ADDRESS_LABEL = /\b(questionnaire|ur[il]|canonical)$/;
 export const FLAWS = new Map([
   ["duplicate-field", "A field was sent twice, and only its last value is shown."],
-  ["no-time-zone", "A time was sent without its time zone."],
-  ["missing-element", "Some required information was not sent."],
+  ["duplicate-id", "The source has different entries with one id. One of them may be outdated."],
 ]);
 
 /** @param {string} text @param {Wording} w */
@@ -61,10 +60,16 @@ export function shownEntry(fact, w, tidyCache) {
   for (const it of details) if (!it.technical) it.text = tidy(it.text);
   for (const text of originals) details.push({ ...labelled({ label: "original text", text }, w), technical: true });
   if (details.length) entry.details = details;
-  if (fact.plain.flaws) entry.flaws = distinct(fact.items.flatMap(flawTags).map((it) => flawText(it.code, w)));
+  if (fact.plain.flaws)
+    entry.flaws = distinct(fact.items.flatMap(flawTags).map((it) => w.say(`${FLAWS.get(it.code)}`)));
   entry.sources = fact.origins.map(({ item, resource, source }) =>
-    source.by ? sourceOf(writerIn(item.value), item, resource, personName) : source,
+    source.by
+      ? { ...sourceOf(writerIn(item.value), item, resource, personName), ...compact({ partOf: source.partOf }) }
+      : source,
   );
+  // A remark quotes other entries, whose own remarks can quote this one.
+  fact.shown = entry;
+  entry.remarks &&= fact.remarks.map((it) => withSpacedNames(withoutIdentifiers(it(w), w)));
   return entry;
 }
 
@@ -102,12 +107,6 @@ function sectionDetails(writer, parent, above = "") {
     const inner = sectionDetails(writer, section, label);
     return text || !inner.length ? [{ key: "section", label, text: text || "–" }, ...inner] : inner;
   });
-}
-
-/** @param {string} code @param {Wording} w */
-function flawText(code, w) {
-  const known = FLAWS.get(code);
-  return known ? w.say(known) : w.say("Some information was sent in a non-standard form.");
 }
 
 /** Empty if the source gives only an identifier. A role is named after the person who has it. @param {Writer} writer @param {Fhir} reference */

@@ -5,12 +5,14 @@ import { digest } from "./digest.js";
 import { readDocument } from "./document.js";
 import { gapsOfRecord, malformed, reported } from "./gaps.js";
 import { Item } from "./item.js";
+import { separatePatients } from "./owner.js";
 import { byAuthority, combined } from "./person.js";
+import { gapsOfOrigin, originsOf } from "./sources.js";
 import { RECORD_BYTES_MAX } from "./tables.js";
 import { compare, ensure, sortedBy, sortedJson, target } from "./values.js";
 import { moments } from "./when.js";
 
-/** @import { Document } from "./document.js" */
+/** @import { Document, Resource } from "./document.js" */
 /** @import { Gap } from "./gaps.js" */
 /** @import { Author, Input, InputRecord } from "./types.js" */
 /**
@@ -24,6 +26,8 @@ import { moments } from "./when.js";
  * @property {string} prefix The start of the ids of its first author's resources.
  * @property {Map<string, string>} names `Type/id` of that author's resources, by their addresses.
  * @property {Document} [document]
+ * @property {Resource[]} owners The Patients in it that are its owner.
+ * @property {{ name: string, read?: number, ended?: boolean }} [feed]
  * @property {string} [unopened]
  * @property {boolean} isTooLarge
  */
@@ -62,24 +66,31 @@ export class Store {
   registrations = [];
   /** @type {Gap[]} */
   gaps = [];
+  /** @type {import("./sources.js").Described[]} */
+  origins = [];
   /** @type {Map<string, Pick<Sheet, "prefix" | "names">>} */
   #authors = new Map();
 
   /** @param {Input} input */
-  constructor({ patient, records }) {
+  constructor({ patient, records, now }) {
+    this.now = Math.floor(seconds(now ?? Date.now() / 1000));
     const sheets = sortedBy(records, (it) => [seconds(it.created ?? it.stored), it.id]).map((it) =>
       this.#sheet(patient, it),
     );
     this.gaps = sheets.flatMap(gapsOfRecord);
     /** @type {Item[]} */
     const all = [];
+    const others = separatePatients(sheets);
     for (const sheet of sheets)
       for (const resource of sheet.document?.resources ?? [])
-        this.guarded(sheet, resource.type, () => all.push(new Item(sheet, resource)));
-    for (const item of all) item.sheet.names.set(item.address, item.name);
+        if (!others.has(resource)) this.guarded(sheet, resource.type, () => all.push(new Item(sheet, resource)));
+    // Within its record a resource also answers to `Type/id`, whatever its address is.
+    for (const { sheet, local, address, name } of all) sheet.names.set(local, name).set(address, name);
     for (const item of all) this.guarded(item.sheet, item.type, () => this.#add(item));
     this.registrations = byAuthority(this.registrations);
     this.patient = combined(patient, this.registrations);
+    this.origins = originsOf(sheets, this);
+    this.gaps.push(...this.origins.flatMap(gapsOfOrigin));
   }
 
   /** Where a reference leads. @param {string} reference */
@@ -104,7 +115,7 @@ export class Store {
   }
 
   /** @param {string} patient @param {InputRecord} record @returns {Sheet} */
-  #sheet(patient, { id, stored, author, firstAuthor = author, content, size, unopened }) {
+  #sheet(patient, { id, stored, author, firstAuthor = author, content, size, unopened, feed }) {
     if (!ROLES.includes(author?.role)) throw invalid(`an author's role must be one of ${ROLES.join(", ")}`);
     const isTooLarge = (size ?? (content instanceof Uint8Array ? content.length : 0)) > RECORD_BYTES_MAX;
     const document = isTooLarge || unopened !== undefined ? undefined : readDocument(content);
@@ -112,7 +123,12 @@ export class Store {
       prefix: `${patient}-${digest(firstAuthor.id, 12)}`,
       names: new Map(),
     }));
-    return { id, patient, stored: seconds(stored), author, firstAuthor, document, unopened, isTooLarge, ...scope };
+    const state = feed && document && author.role === "practitioner" ? feed : undefined;
+    return {
+      ...{ id, patient, stored: seconds(stored), author, firstAuthor, document, unopened, isTooLarge, owners: [] },
+      feed: state && { ...state, read: state.read ? seconds(state.read) : undefined },
+      ...scope,
+    };
   }
 
   /** @param {Item} item */

@@ -1,7 +1,8 @@
 // Which part of the chart a resource belongs to.
 
+import { isOfRelatives } from "./subject.js";
 import { DIRECTIVE_CODES, NOT_CLINICAL } from "./tables.js";
-import { texts, word } from "./values.js";
+import { at, texts, word } from "./values.js";
 
 /** @import { Fhir } from "./types.js" */
 
@@ -19,13 +20,22 @@ export const TOPICS = {
   Encounter: ["Encounter"],
   Note: ["DocumentReference", "Composition", "Media", "ClinicalImpression"],
   Other: [],
+  OtherPerson: [],
 };
 /** @typedef {keyof typeof TOPICS} Topic */
 const BY_TYPE = new Map(
   Object.entries(TOPICS).flatMap(([topic, types]) => types.map((it) => [it, /** @type {Topic} */ (topic)])),
 );
 const LEFT_OUT = new Set(["", ...NOT_CLINICAL.split(" ")]);
-const DIRECTIVE_PATHS = ["scope", "category", "type", "code"].map((it) => `${it}.coding.code`);
+const DIRECTIVE_PATHS = ["scope", "category", "type", "code"].map((it) => `${it}.coding`);
+
+/** A hospital's own code `adr` may as well mean an adverse drug reaction. @param {Fhir} resource */
+const isDirective = (resource) =>
+  DIRECTIVE_PATHS.flatMap((it) => at(resource, it)).some(
+    (it) =>
+      DIRECTIVE_CODES.includes(it?.code) &&
+      (/\d/.test(it.code) || resource.resourceType === "Consent" || word(it.system).includes("hl7.org")),
+  );
 
 /** Nothing if the resource is not an entry of a chart. @param {Fhir} resource @returns {Topic | undefined} */
 export function topicOf(resource) {
@@ -33,11 +43,8 @@ export function topicOf(resource) {
   if (LEFT_OUT.has(type)) return undefined;
   if (type.startsWith("Medication")) return "Medication";
   const mayBeDirective = ["Consent", "DocumentReference", "Observation", "ServiceRequest"].includes(type);
-  if (
-    mayBeDirective &&
-    DIRECTIVE_PATHS.some((path) => texts(resource, path).some((it) => DIRECTIVE_CODES.includes(it)))
-  )
-    return "Directive";
+  if (mayBeDirective && isDirective(resource)) return "Directive";
+  if (type === "Condition" && isOfRelatives(resource)) return "OtherPerson";
   if (type === "Observation" && texts(resource, "category.coding.code").includes("vital-signs")) return "VitalSign";
   return type === "ServiceRequest" && resource.doNotPerform === true ? "Flag" : (BY_TYPE.get(type) ?? "Other");
 }

@@ -16,9 +16,10 @@
  * @property {Bytes | Fhir} [content] Bytes, or parsed JSON. It is not modified.
  * @property {number} [size] In bytes. A record that is too large needs no content.
  * @property {string} [unopened] The code of the error with which the record did not open.
+ * @property {{ name: string, read?: string | number | null, ended?: boolean }} [feed] The system that it was synchronised from, and that system's state.
  */
 
-/** Without `now`, orders are checked against the clock. @typedef {{ patient: string, now?: string | number, records: InputRecord[] }} Input */
+/** The default of `now` is the clock. @typedef {{ patient: string, now?: string | number, records: InputRecord[] }} Input */
 
 /**
  * @typedef {object} Display
@@ -45,6 +46,7 @@
  * @property {Role} role
  * @property {string} [date] When it was recorded.
  * @property {string} [by] The prescriber, performer or author that the resource names.
+ * @property {string} [partOf] The `resource` of the report or panel that a result is in.
  */
 
 /**
@@ -54,7 +56,7 @@
  * @property {string} [flag] The laboratory's interpretation.
  * @property {true} [critical]
  * @property {string} [range]
- * @property {"above" | "below"} [outsideRange] Only if there is no flag.
+ * @property {"above" | "below"} [outsideRange] Only if no flag is understood.
  */
 
 /** @typedef {Measurement & { name: string, codes?: Code[], remark?: string }} Component */
@@ -76,6 +78,7 @@
  * @property {Component[]} [components]
  * @property {Attachment[]} [attachments]
  * @property {Detail[]} [details] All other clinical fields.
+ * @property {string[]} [remarks] What follows from other entries or from today's date.
  * @property {string[]} [flaws]
  */
 
@@ -92,10 +95,21 @@
 
 /**
  * @typedef {object} Missing
- * @property {"unopened" | "tooLarge" | "notFhir" | "malformed" | "partial" | "replaced" | "notDelivered" | "unresolved"} reason
+ * @property {"unopened" | "tooLarge" | "notFhir" | "malformed" | "partial" | "replaced" | "notDelivered" | "unresolved" | "outdated"} reason
  * @property {string} text
  * @property {string} record
  * @property {string[]} [types] The affected resource types. Without them, any type may be affected.
+ */
+
+/**
+ * One synchronised system, or all other records of one hospital.
+ * @typedef {object} Origin
+ * @property {string} organisation
+ * @property {string} [system]
+ * @property {"current" | "stale" | "ended" | "static"} state
+ * @property {string} asOf Up to when the system was read, or else when its newest record was stored.
+ * @property {true} [merged]
+ * @property {string} text
  */
 
 /** @typedef {{ name?: string, birthDate?: string, gender?: string, deceased?: string | true, identifiers?: { system?: string, value: string }[] }} Demographics */
@@ -106,6 +120,7 @@
  * @property {Demographics & { registrations: Registration[] }} patient The most authoritative registration is first.
  * @property {Alert[]} alerts
  * @property {Missing[]} missing
+ * @property {Origin[]} sources
  * @property {Entry[]} allergies
  * @property {Entry[]} problems
  * @property {Entry[]} medications

@@ -3,18 +3,22 @@
 import { invalid } from "../error.js";
 import { Allergens } from "./allergens.js";
 import { conceptName } from "./concept.js";
-import { isKnown, substanceOf } from "./drugs.js";
+import { deniedScope } from "./denials.js";
+import { isKnown, isListedSubstance, substanceOf } from "./drugs.js";
 import { Fact } from "./facts.js";
 import { unresolved } from "./gaps.js";
 import { contentsOf } from "./names.js";
 import { forbids, Services } from "./services.js";
-import { DRUG_TYPES, TEST_TYPES } from "./tables.js";
+import { DRUG_TYPES, DUPLICATES_MAX, TEST_TYPES } from "./tables.js";
+import { isOrder, timelineKeys, timelinesOf } from "./timeline.js";
+import { target, word } from "./values.js";
 import { whenOf } from "./when.js";
 import { PLAIN } from "./wording.js";
 import { Writer } from "./writer.js";
 
-/** @import { Model } from "./model.js" */
+/** @import { Finding, Model } from "./model.js" */
 /** @import { Fhir } from "./types.js" */
+/** @import { Wording } from "./wording.js" */
 
 const IRRELEVANT = ["VitalSign", "Immunization", "Device", "Directive", "Encounter"];
 
@@ -58,21 +62,48 @@ export function check(model, resource) {
 }
 
 /** @param {Model} model @param {Fact} order */
-const checkService = ({ facts, now, wording: w }, order) => ({
-  findings: new Services(facts).against(order, now ?? Date.now() / 1000),
+const checkService = ({ facts, store, wording: w }, order) => ({
+  findings: new Services(facts).against(order, store.now),
   caveats: [!order.codes.length && w.say("The order has no code, so it was not compared with recent tests.")],
 });
 
 /** @param {Model} model @param {Fact} drug */
 function checkDrug({ facts, wording: w }, drug) {
-  const allergens = Allergens.current(facts);
+  const [allergens, substance] = [Allergens.current(facts), substanceOf(drug)];
   const caveats = [
     Allergens.ended(facts).against(drug).length > 0 &&
       w.say("The drug matches an allergy that is marked inactive or resolved. Check that it no longer applies."),
-    !isKnown(substanceOf(drug)) && w.say("The order has no drug name, so only its code was compared."),
+    !isKnown(substance) && w.say("The order has no drug name, so only its code was compared."),
+    isKnown(substance) &&
+      !isListedSubstance(substance) &&
+      (allergens.hasDrugs || facts.some(isTaken)) &&
+      w.say("The drug was not recognised, so only its wording and codes were compared. Check its ingredients."),
     contentsOf(drug.writer, drug.resource).isIncomplete && w.say("An ingredient of the drug is unknown."),
     allergens.unknown > 0 &&
       w.say("{0} of the allergies name no substance, so only their codes were compared.", allergens.unknown),
+    allergens.unlisted > 0 &&
+      w.say(
+        "{0} of the allergies were not recognised, so only their wording and codes were compared.",
+        allergens.unlisted,
+      ),
   ];
-  return { findings: allergens.against(drug), caveats };
+  return { findings: [...allergens.against(drug), ...(forbids(drug) ? [] : duplicates(facts, drug))], caveats };
+}
+
+/** @param {Fact} fact */
+const isTaken = (fact) => isOrder(fact) && fact.mayApply && !forbids(fact) && !deniedScope(fact);
+
+/** The open entries in the drug's timeline, apart from the order that it replaces. @param {Fact[]} facts @param {Fact} drug @returns {Finding[]} */
+function duplicates(facts, drug) {
+  const [own, prior] = [new Set(timelineKeys(drug)), target(word(drug.resource.priorPrescription?.reference))];
+  const same = timelinesOf(facts).filter((said) => said.flatMap(timelineKeys).some((it) => own.has(it)));
+  const others = same.flat().filter((fact) => isTaken(fact) && fact.items.some((it) => it.name !== prior));
+  return others.slice(0, DUPLICATES_MAX).map((other) => {
+    const text = (/** @type {Wording} */ w) => {
+      const { name, dose = [] } = w.entry(other);
+      const parts = [w.entry(drug).name, other.whence(w), [name, ...dose].join(", ")];
+      return w.say("{0} is ordered, and is already listed {1}: {2}", ...parts);
+    };
+    return { kind: "repeatedTest", severity: "moderate", text, items: other.items };
+  });
 }

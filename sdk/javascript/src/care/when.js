@@ -1,5 +1,7 @@
 // When something happened, as precisely as its source says. Times are seconds since 1970.
 
+import { compare } from "./values.js";
+
 /**
  * Sorts by its start. `first` and `after` enclose the local day, month or year. A time without a zone counts as its whole day.
  * @typedef {[start: number, isInstant: boolean, first: number, after: number]} When
@@ -44,3 +46,12 @@ export function readable(text) {
   const zone = text.slice(16).replace(/^[\d:.]+/, "");
   return `${day(text)} ${text.slice(11, 16)} ${zone === "Z" || zone === "+00:00" ? "UTC" : zone}`;
 }
+
+/** `2026-03-01T08:00:00Z`. @param {number} second */
+export const instantOf = (second) => `${new Date(second * 1000).toISOString().slice(0, 19)}Z`;
+
+/** Of the instant itself, or else of its day, month or year. @param {When} [when] */
+export const lastSecond = (when) => when && (when[1] ? when[0] : when[3] - 1);
+
+/** The latest of the times that are known. @param {(When | undefined)[]} all */
+export const latestOf = (all) => all.reduce((one, other) => (compare(other, one) >= 0 ? other : one), undefined);

@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::alert::{Alert, Kind, Severity};
 use super::conflicts::is_denial;
-use super::drugs::{Mark, allergen_marks, drug_marks, is_non_drug};
+use super::drugs::{Mark, allergen_marks, drug_marks, has_phrase, is_listed, is_non_drug};
 use super::entry::{Entry, Source};
 use super::names::Contents;
 use super::reactions::{is_reaction, is_severe};
@@ -17,6 +17,8 @@ use crate::resource::{at, texts};
 
 /// The most warnings that one drug gets for one code, word or class.
 const MATCHES_MAX: usize = 20;
+/// An allergen's name with one of these words points elsewhere, or names a whole group of drugs.
+const VAGUE: &str = "see,siehe,antibiotic,antibiotics,antibiotika,various,multiple,several,other,unknown,unspecified";
 
 /// Indexed by their marks, so that checking a drug does not go through all of them.
 pub(super) struct Allergens<'e, 'a> {
@@ -24,6 +26,10 @@ pub(super) struct Allergens<'e, 'a> {
     by_mark: BTreeMap<Mark, Vec<usize>>,
     /// Allergies that have neither a name nor a code of a known class.
     pub(super) unknown: usize,
+    /// Allergies that have a name, which may be that of any drug.
+    pub(super) unlisted: usize,
+    /// Whether any of them may be to a drug.
+    pub(super) has_drugs: bool,
 }
 
 /// The codes and names of a drug or an allergen.
@@ -46,10 +52,20 @@ impl<'e, 'a> Allergens<'e, 'a> {
     fn among(candidates: impl Iterator<Item = &'e Entry<'a>>) -> Self {
         let entries = Vec::from_iter(candidates.filter(|it| speaks_against_drugs(it)));
         let (mut by_mark, mut unknown) = (BTreeMap::<Mark, Vec<usize>>::new(), 0);
+        let (mut unlisted, mut has_drugs) = (0, false);
         for (place, entry) in entries.iter().enumerate() {
             let mut substance = Substance::of(entry);
+            let categories = texts(entry.resource, "category");
+            let is_non_drug = substance.is_non_drug()
+                || (!categories.is_empty()
+                    && categories.iter().all(|it| matches!(*it, "food" | "environment")));
+            has_drugs |= !is_non_drug;
             if entry.topic != Topic::Medication && !substance.is_known() {
                 unknown += 1;
+            } else if !is_non_drug && !substance.is_listed() {
+                unlisted += 1;
+            }
+            if entry.topic != Topic::Medication && substance.needs_notes() {
                 substance.names.push(entry.detail("note"));
                 substance.names.extend(
                     texts(entry.resource, "reaction.description").into_iter().map(str::to_owned),
@@ -59,7 +75,7 @@ impl<'e, 'a> Allergens<'e, 'a> {
                 by_mark.entry(mark).or_default().push(place);
             }
         }
-        Self { entries, by_mark, unknown }
+        Self { entries, by_mark, unknown, unlisted, has_drugs }
     }
 
     /// One alert for each entry that speaks against the drug.
@@ -97,6 +113,17 @@ impl Substance {
     /// Whether more than its code can be compared.
     pub(super) fn is_known(&self) -> bool {
         allergen_marks(&self.codes, &self.names).iter().any(|it| !matches!(it, Mark::Code(_)))
+    }
+
+    /// Whether the table says what it is, by a code or by one of its names.
+    pub(super) fn is_listed(&self) -> bool {
+        allergen_marks(&self.codes, &[]).iter().any(|it| matches!(it, Mark::Class(_)))
+            || self.names.iter().any(|it| is_listed(it))
+    }
+
+    /// Whether only its notes can say what it is, as with "Antibiotics, see letter".
+    fn needs_notes(&self) -> bool {
+        !self.is_known() || (!self.is_listed() && self.names.iter().any(|it| has_phrase(it, VAGUE)))
     }
 
     /// Whether all its names are those of foods or materials.
@@ -142,7 +169,7 @@ fn alert<'a>(drug: &Entry<'a>, against: &Entry<'a>) -> Alert<'a> {
     let who = Source::listed(&against.sources, " and ", |_, who| who.to_owned());
     let ended = if has_ended(against) { against.status.text.clone() } else { String::new() };
     let note =
-        if Substance::of(against).is_known() { String::new() } else { against.detail("note") };
+        if Substance::of(against).needs_notes() { against.detail("note") } else { String::new() };
     let (kind, remarks) = match against.topic {
         Topic::Medication => (Kind::Prohibition, against.status.text.clone()),
         _ => (

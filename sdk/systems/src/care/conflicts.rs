@@ -1,6 +1,8 @@
 //! Where entries contradict each other. All of them stay in the chart, and an alert names them.
 
+mod critical;
 mod denials;
+mod medication;
 mod retractions;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -8,29 +10,29 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::alert::{Alert, Kind, Severity};
 use super::drugs::{substance_key, words};
 use super::entry::{Entry, Source};
+use super::measurement::Measurement;
 use super::series::{Series, has_value};
-use super::status::{FORBIDDEN, Phase};
+use super::status::Phase;
 use super::text::joined;
+use super::timeline::confirmed;
 use super::topic::Topic;
 use super::when::{When, day};
-use crate::resource::{at, word};
+use crate::resource::word;
+pub(super) use critical::critical_results;
 pub(super) use denials::{denials, is_denial};
+pub(super) use medication::of_drugs;
 pub(super) use retractions::retractions;
 
 /// The most entries that one alert quotes for each side. It implicates all of them.
 const QUOTED_MAX: usize = 5;
 
-/// Among the allergies, the problems or the medication orders and statements.
+/// Among the allergies or the problems.
 pub(super) fn standing<'a>(entries: &[Entry<'a>]) -> Vec<Alert<'a>> {
     let mut things = BTreeMap::<String, Vec<&Entry<'a>>>::new();
     let mut by_codes = BTreeMap::<Vec<String>, String>::new();
-    let is_event =
-        |it: &Entry<'_>| matches!(it.kind, "MedicationDispense" | "MedicationAdministration");
-    for entry in entries.iter().filter(|it| !it.is_unnamed() && !is_event(it)) {
+    for entry in entries.iter().filter(|it| !it.is_unnamed()) {
         let site = entry.detail("site").to_lowercase();
-        let codes = Vec::from_iter(
-            entry.codes.iter().filter(|it| !it.is_general()).map(|it| it.token() + &site),
-        );
+        let codes = Vec::from_iter(entry.tokens().map(|it| it + &site));
         let named = match entry.topic {
             Topic::Problem => joined(words(&entry.name), " ") + &site,
             _ => substance_key(&entry.name),
@@ -48,68 +50,34 @@ pub(super) fn standing<'a>(entries: &[Entry<'a>]) -> Vec<Alert<'a>> {
 fn disagreement<'a>(said: &[&Entry<'a>]) -> Option<Alert<'a>> {
     let (open, ended): (Vec<_>, Vec<_>) =
         said.iter().copied().partition(|it| it.status.may_apply());
-    let first = open.first()?;
-    // A system's own entry that has ended is history beside its open one. A refutation never is.
-    let mut heard = BTreeSet::from_iter(open.iter().flat_map(|it| it.items()).map(|it| &it.source));
-    let start = open.iter().map(|it| it.when()).min().flatten();
-    let ended = ended.into_iter().filter(|it| !is_earlier_episode(it, start));
-    let opposed = Vec::from_iter(ended.filter(|entry| {
-        entry.items().filter(|it| heard.insert(&it.source)).count() > 0
-            || entry.status.phase == Phase::Refuted
-    }));
-    let differ = |aspect: &dyn Fn(&Entry<'a>) -> String| {
-        BTreeSet::from_iter(open.iter().map(|it| aspect(it)).filter(|it| !it.is_empty())).len() > 1
+    let start = open.iter().map(|it| it.when()).min()?;
+    let is_earlier_episode = |it: &Entry<'_>| {
+        let end = When::parse(word(it.resource, "abatementDateTime"));
+        end.zip(start).is_some_and(|(end, start)| end.is_before(&start))
     };
-    let is_drug = first.topic == Topic::Medication;
-    let doses_differ = is_drug
-        && (dosages_differ(&open)
-            || differ(&strength)
-            || differ(&|it| {
-                [FORBIDDEN, "on hold"]
-                    .map(|status| it.status.text.starts_with(status).to_string())
-                    .concat()
-            }));
-    let risks_differ = differ(&|it| it.detail("criticality").replace("unable-to-assess", ""));
-    let severity = if doses_differ { Severity::High } else { Severity::Moderate };
+    let ended = ended.into_iter().filter(|it| !is_earlier_episode(it));
+    let newest = open.iter().map(|it| confirmed(it)).max()?;
+    let is_later =
+        |it: &Entry<'_>| newest.zip(confirmed(it)).is_some_and(|(open, end)| open.is_before(&end));
+    let opposed =
+        from_other_systems(&open, ended, |it| it.status.phase == Phase::Refuted || is_later(it));
+    let risks = open.iter().map(|it| it.detail("criticality").replace("unable-to-assess", ""));
+    let risks_differ = BTreeSet::from_iter(risks.filter(|it| !it.is_empty())).len() > 1;
     let sides = if opposed.is_empty() { open.split_at(1) } else { (&open[..], &opposed[..]) };
-    (doses_differ || risks_differ || !opposed.is_empty()).then(|| alert(severity, sides, stance))
+    (risks_differ || !opposed.is_empty()).then(|| alert(Severity::Moderate, sides, stance))
 }
 
-/// An illness that ended, or a course of treatment that was ordered and completed, before the open entries `start`.
-fn is_earlier_episode(ended: &Entry<'_>, start: Option<When>) -> bool {
-    let end = match ended.status.text.as_str() {
-        "completed" => ended.when(),
-        _ => When::parse(word(ended.resource, "abatementDateTime")),
+/// A system's own entry that has ended is history beside its open one, unless it `contradicts` that anyway.
+fn from_other_systems<'e, 'a>(
+    open: &[&'e Entry<'a>],
+    ended: impl Iterator<Item = &'e Entry<'a>>,
+    contradicts: impl Fn(&Entry<'a>) -> bool,
+) -> Vec<&'e Entry<'a>> {
+    let mut heard = BTreeSet::from_iter(open.iter().flat_map(|it| it.items()).map(|it| &it.source));
+    let is_new = |entry: &&Entry<'a>| {
+        entry.items().filter(|it| heard.insert(&it.source)).count() > 0 || contradicts(entry)
     };
-    end.zip(start).is_some_and(|(end, start)| end.is_before(&start))
-}
-
-/// Coded dosages differ only in a part that both give. Other dosages differ unless they read the same.
-fn dosages_differ(open: &[&Entry<'_>]) -> bool {
-    let dosed = Vec::from_iter(open.iter().filter(|it| !it.dose.is_empty()));
-    let part = |entry: &Entry<'_>, name: &str| {
-        let values = ["dosageInstruction", "dosage"]
-            .map(|it| at(entry.resource, &format!("{it}.{name}")))
-            .concat();
-        joined(values.into_iter().map(|it| entry.writer.text(it)), " ").to_lowercase()
-    };
-    let differ = |texts: Vec<String>| {
-        BTreeSet::from_iter(texts.into_iter().filter(|it| !it.is_empty())).len() > 1
-    };
-    if dosed.iter().any(|it| part(it, "doseAndRate").is_empty()) {
-        return differ(dosed.iter().map(|it| it.dose.join(" ").to_lowercase()).collect());
-    }
-    let parts = ["doseAndRate", "timing", "route", "text", "asNeededBoolean", "maxDosePerPeriod"];
-    parts.iter().any(|name| differ(dosed.iter().map(|it| part(it, name)).collect()))
-}
-
-/// The numbers in a drug's name, and the strengths of its ingredients.
-fn strength(entry: &Entry<'_>) -> String {
-    let text = format!("{} {}", entry.name, entry.detail("ingredient"));
-    let numbers = text
-        .split(|it: char| !it.is_ascii_digit() && it != '.')
-        .filter(|it| it.contains(|it: char| it.is_ascii_digit()));
-    joined(BTreeSet::from_iter(numbers.map(str::to_owned)), " ")
+    ended.filter(is_new).collect()
 }
 
 fn stance(entry: &Entry<'_>) -> String {
@@ -119,26 +87,12 @@ fn stance(entry: &Entry<'_>) -> String {
         .filter(|it| !it.is_empty())
         .map(|it| format!("criticality {it}"));
     let dose = entry.dose.iter().filter(|_| entry.status.may_apply()).cloned();
-    joined([status].into_iter().chain(risk).chain(dose), ", ")
+    let reason = Some(entry.detail("status reason")).filter(|_| !entry.status.may_apply());
+    joined([status].into_iter().chain(risk).chain(dose).chain(reason), ", ")
 }
 
-/// A critical latest result, and two sources with different values for one moment.
+/// Two sources with different values for one moment.
 pub(super) fn of_results<'a>(series: &Series<'a>) -> Vec<Alert<'a>> {
-    let critical =
-        series.latest.iter().filter(|it| it.is_critical() && it.status.text != "cancelled").map(
-            |it| {
-                let date = if it.best_date().is_empty() {
-                    String::new()
-                } else {
-                    format!("on {}", day(it.best_date()))
-                };
-                let text = joined(
-                    [format!("{}: {}", it.name, it.values()), date, Source::whence(&it.sources)],
-                    " ",
-                );
-                Alert::new(Kind::CriticalResult, Severity::High, text, it.items())
-            },
-        );
     let mut by_moment = BTreeMap::<_, Vec<&Entry<'a>>>::new();
     for entry in series.latest.iter().filter(|it| has_value(it) && it.when().is_some()) {
         by_moment.entry(entry.when()).or_default().push(entry);
@@ -147,11 +101,19 @@ pub(super) fn of_results<'a>(series: &Series<'a>) -> Vec<Alert<'a>> {
     let differing = by_moment.into_values().filter(|said| {
         let sources =
             BTreeSet::from_iter(said.iter().flat_map(|it| it.items()).map(|it| &it.source));
-        sources.len() > 1 && BTreeSet::from_iter(said.iter().map(|it| value(it))).len() > 1
+        sources.len() > 1 && BTreeSet::from_iter(said.iter().map(|it| amounts(it))).len() > 1
     });
-    critical
-        .chain(differing.map(|said| alert(Severity::Moderate, said.split_at(1), value)))
-        .collect()
+    differing.map(|said| alert(Severity::Moderate, said.split_at(1), value)).collect()
+}
+
+/// The values in the units of their series.
+fn amounts(entry: &Entry<'_>) -> Vec<String> {
+    let parts = entry.components.iter().map(|it| &it.measurement).chain([&entry.measurement]);
+    let amount = |it: &Measurement| match &it.quantity {
+        Some(it) => format!("{}{} {}", it.comparator, it.value, it.unit),
+        None => it.value.to_lowercase(),
+    };
+    parts.map(amount).collect()
 }
 
 fn value(entry: &Entry<'_>) -> String {

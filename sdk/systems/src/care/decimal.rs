@@ -35,7 +35,7 @@ impl Decimal {
         }
     }
 
-    fn parse(text: &str) -> Option<Self> {
+    pub(super) fn parse(text: &str) -> Option<Self> {
         let (mantissa, exponent) = text.split_once(['e', 'E']).unwrap_or((text, "0"));
         let unsigned = mantissa.strip_prefix('-').unwrap_or(mantissa);
         let (whole, fraction) = unsigned.split_once('.').unwrap_or((unsigned, ""));
@@ -65,6 +65,21 @@ impl Decimal {
             is_negative: self.is_negative,
             ..Self::parse(&format!("{rounded}e{exponent}"))?
         })
+    }
+
+    /// The number times a power of ten.
+    pub(super) fn shifted(&self, power: i64) -> Self {
+        Self { point: if self.digits.is_empty() { 0 } else { self.point + power }, ..self.clone() }
+    }
+
+    /// None unless both are positive, and together have few enough digits to be exact.
+    pub(super) fn times(&self, other: &Self) -> Option<Self> {
+        let length = self.digits.len() + other.digits.len();
+        if length > EXACT_DIGITS_MAX || self.is_negative || other.is_negative {
+            return None;
+        }
+        let product = self.digits.parse::<u64>().ok()? * other.digits.parse::<u64>().ok()?;
+        Some(Self::parse(&product.to_string())?.shifted(self.point + other.point - length as i64))
     }
 
     fn magnitude(&self) -> (bool, i64, &str) {

@@ -11,6 +11,10 @@ use super::text::{Code, joined};
 
 /// A shorter word, such as a unit or the letter of a vitamin, does not identify a substance by itself.
 const NAME_LETTERS_MIN: usize = 4;
+/// A word with at least this many letters is compared without a last vowel, which differs between languages.
+const STEM_LETTERS_MIN: usize = 7;
+/// German joins these to the name of the substance.
+const COMPOUND_ENDS: [&str; 4] = ["allergien", "allergie", "unvertraglichkeit", "intoleranz"];
 
 static TABLE: LazyLock<Table> = LazyLock::new(|| {
     serde_json::from_str(include_str!("../../definitions/drug-classes.json"))
@@ -25,6 +29,8 @@ struct Table {
     generic: Words,
     /// The words of common allergens that are not drugs.
     nondrugs: Words,
+    /// Common generic names that belong to none of the classes.
+    others: Words,
     /// Abbreviations and regional names, each with the name that is compared.
     synonyms: BTreeMap<String, String>,
     classes: Vec<Class>,
@@ -79,7 +85,7 @@ pub(super) enum Mark {
 }
 
 /// The words and numbers of a text, in lower case and without accents.
-pub(super) fn words(text: &str) -> impl Iterator<Item = String> + use<> {
+pub(crate) fn words(text: &str) -> impl Iterator<Item = String> + use<> {
     let plain = String::from_iter(text.nfd().filter(|it| !is_combining_mark(*it))).to_lowercase();
     let words = plain.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty());
     Vec::from_iter(words.map(str::to_owned)).into_iter()
@@ -100,22 +106,42 @@ pub(super) fn is_non_drug(name: &str) -> bool {
         && !has_phrase(name, "drug,medication,medicine,antibiotic,antibacterial")
 }
 
-/// Equal for two names of one substance that differ in strength, form, salt or brand in brackets.
+/// Equal for two names of one substance that differ in strength, form, salt, spelling or brand in brackets.
 pub(super) fn substance_key(name: &str) -> String {
+    let named = BTreeSet::from_iter(generic_words(name).iter().map(|it| stem(it).to_owned()));
+    // A bare code, as in "code 7980 (rxnorm)", has nothing but its number.
+    if named.is_empty() || name.starts_with("code ") {
+        joined(words(name), " ")
+    } else {
+        joined(named, " ")
+    }
+}
+
+/// Whether the table knows every substance in a name. Any other name may be a brand of anything.
+pub(super) fn is_listed(name: &str) -> bool {
+    static OTHERS: LazyLock<BTreeSet<&str>> =
+        LazyLock::new(|| TABLE.others.0.iter().map(|it| stem(it)).collect());
+    let all = generic_words(name);
+    let in_class = |name: &[String]| TABLE.classes.iter().any(|it| it.is_named(name));
+    let is_known = |it: &String| OTHERS.contains(stem(it)) || in_class(std::slice::from_ref(it));
+    let is_class_name = || !all.iter().any(is_known) && in_class(&letters(name));
+    (!all.is_empty() && all.iter().all(is_known)) || is_class_name()
+}
+
+/// The words that name substances.
+fn generic_words(name: &str) -> Vec<String> {
     // RxNorm writes `warfarin [Coumadin]`, and EHRs write `warfarin (COUMADIN)`.
     let is_brand = |place: usize, part: &str| place % 2 == 1 && !part.contains(char::is_lowercase);
     let parts = name.split(['[', ']']).step_by(2).flat_map(|it| it.split(['(', ')']).enumerate());
     let generic = parts.filter(|(place, it)| !is_brand(*place, it)).flat_map(|(_, it)| words(it));
-    let all =
-        BTreeSet::from_iter(generic.filter(|it| !it.starts_with(|it: char| it.is_ascii_digit())));
-    let named = joined(all.iter().filter(|it| !is_filler(it)).cloned(), " ");
-    if named.is_empty() { joined(words(name), " ") } else { named }
+    let generic = generic.filter(|it| !it.starts_with(|it: char| it.is_ascii_digit()));
+    generic.map(compared).filter(|it| !is_filler(it)).collect()
 }
 
 /// Those of an allergen with these codes and names.
 pub(super) fn allergen_marks(codes: &[Code], names: &[String]) -> BTreeSet<Mark> {
     let mut marks = BTreeSet::from_iter(
-        codes.iter().filter(|it| !it.is_general()).map(|it| Mark::Code(it.token())),
+        codes.iter().filter(|it| it.is_specific()).map(|it| Mark::Code(it.token())),
     );
     for name in names {
         let (name, before) = (letters(name), marks.len());
@@ -124,7 +150,7 @@ pub(super) fn allergen_marks(codes: &[Code], names: &[String]) -> BTreeSet<Mark>
         // "Potassium chloride" and "egg" have no word that names a substance by itself.
         if marks.len() == before && substances(&name).next().is_none() {
             let specific = Vec::from_iter(
-                name.iter().filter(|it| !TABLE.generic.0.contains(*it)).map(|it| singular(it)),
+                name.iter().filter(|it| !TABLE.generic.0.contains(*it)).map(|it| stem(it)),
             );
             marks.extend((!specific.is_empty()).then(|| Mark::Word(specific.join(" "))));
         }
@@ -143,7 +169,7 @@ pub(super) fn allergen_marks(codes: &[Code], names: &[String]) -> BTreeSet<Mark>
 pub(super) fn drug_marks(codes: &[Code], names: &[String]) -> BTreeSet<Mark> {
     let mut marks = allergen_marks(codes, names);
     for name in names {
-        let name = Vec::from_iter(letters(name).iter().map(|it| singular(it).to_owned()));
+        let name = Vec::from_iter(letters(name).iter().map(|it| stem(it).to_owned()));
         marks.extend(name.windows(1).chain(name.windows(2)).map(|it| Mark::Word(it.join(" "))));
     }
     let is_wider = |class: &&Class| {
@@ -161,12 +187,27 @@ pub(super) fn drug_marks(codes: &[Code], names: &[String]) -> BTreeSet<Mark> {
 /// The words without digits, and with synonyms replaced: `Amoxicillin500mg` has `amoxicillin`.
 fn letters(name: &str) -> Vec<String> {
     let all = words(&name.replace(|it: char| it.is_ascii_digit(), " "));
-    all.map(|it| TABLE.synonyms.get(&it).cloned().unwrap_or(it)).collect()
+    all.map(compared).collect()
+}
+
+fn compared(word: String) -> String {
+    let bare =
+        COMPOUND_ENDS.iter().find_map(|it| word.strip_suffix(it)).filter(|it| !it.is_empty());
+    let word = bare.unwrap_or(&word);
+    TABLE.synonyms.get(word).map_or(word, String::as_str).to_owned()
+}
+
+/// Equal for carbamazepine, Carbamazepin and carbamazepina.
+fn stem(word: &str) -> &str {
+    let word = singular(word);
+    word.strip_suffix(['a', 'e', 'o'])
+        .filter(|it| it.chars().count() >= STEM_LETTERS_MIN)
+        .unwrap_or(word)
 }
 
 fn substances(name: &[String]) -> impl Iterator<Item = Mark> {
     let named = name.iter().filter(|it| it.len() >= NAME_LETTERS_MIN && !is_filler(it));
-    named.map(|it| Mark::Word(singular(it).to_owned()))
+    named.map(|it| Mark::Word(stem(it).to_owned()))
 }
 
 fn singular(word: &str) -> &str {

@@ -13,7 +13,7 @@ use super::text::{Code, Detail, Writer, codes, in_words, joined, other_name, ste
 use super::topic::Topic;
 use super::when::When;
 use crate::chart::{Item, Role};
-use crate::resource::{at, items, texts, word};
+use crate::resource::{items, texts, word};
 use parts::Attachment;
 pub(super) use source::Source;
 
@@ -68,12 +68,21 @@ pub(super) struct Entry<'a> {
     /// All other clinical fields.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) details: Vec<Detail>,
-    /// The formal flaws that sync found in the resource.
+    /// What follows from other entries or from today's date.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) remarks: Vec<String>,
+    /// The flaws that sync found in the resource, if they can change its meaning.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) flaws: Vec<String>,
     /// Practitioners come first, and the newest of them first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) sources: Vec<Source<'a>>,
+    /// The finding that a result belongs to, such as the organism of a susceptibility.
+    #[serde(skip)]
+    pub(super) finding: String,
+    /// Whether a later order or version has taken its place.
+    #[serde(skip)]
+    pub(super) is_replaced: bool,
     #[serde(skip)]
     pub(super) topic: Topic,
     #[serde(skip)]
@@ -105,7 +114,7 @@ impl<'a> Entry<'a> {
         details.extend(parts::product(&writer, resource));
         details.extend(writer.details(resource, |field| is_covered(resource, field)));
         details.extend(parts::narrative(&writer, resource, name.is_empty()));
-        let mut dosages = [at(resource, "dosageInstruction"), at(resource, "dosage")].concat();
+        let mut dosages = super::course::dosages(resource);
         dosages.sort_by_key(|it| it["sequence"].as_i64());
         let dose = dosages.iter().map(|it| writer.dosage(it, dosages.len() > 1));
         Self {
@@ -126,6 +135,9 @@ impl<'a> Entry<'a> {
                 .collect(),
             attachments: Attachment::all(&writer, resource),
             details,
+            remarks: Vec::new(),
+            finding: String::new(),
+            is_replaced: false,
             flaws: parts::flaws(&item.value),
             sources: Source::of(&writer, item, resource).into_iter().collect(),
             topic,
@@ -146,6 +158,11 @@ impl<'a> Entry<'a> {
 
     pub(super) fn items(&self) -> impl Iterator<Item = &'a Item> + use<'a, '_> {
         self.sources.iter().map(|it| it.item)
+    }
+
+    /// `system|code` of the codes that identify it.
+    pub(super) fn tokens(&self) -> impl Iterator<Item = String> {
+        self.codes.iter().filter(|it| it.is_specific()).map(Code::token)
     }
 
     pub(super) fn is_by_practitioner(&self) -> bool {

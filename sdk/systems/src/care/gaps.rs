@@ -4,11 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
+use super::drugs::words;
 use super::entry::Entry;
 use super::names::Contents;
+use super::subject::other_person;
 use super::topic::Topic;
 use crate::chart::{Missing, Reason};
-use crate::resource::{at, items, texts};
+use crate::resource::{at, items, texts, word};
 
 /// The LOINC codes of a document's sections, what they list, and the topic and type of their entries.
 const SECTIONS: [(&str, &str, Topic, &str); 3] = [
@@ -16,16 +18,19 @@ const SECTIONS: [(&str, &str, Topic, &str); 3] = [
     ("10160-0", "medications", Topic::Medication, "MedicationStatement"),
     ("11450-4", "problems", Topic::Problem, "Condition"),
 ];
+/// A narrative with only these words lists nothing.
+const EMPTY_WORDS: &str = "no none not known nka nkda information available data recorded documented on file for this \
+    section active current drug allergy allergies medication medications problem problems";
 
 /// Each record's gaps once.
 pub(super) fn gaps(entries: &[Entry<'_>]) -> Vec<Missing> {
-    let coded = BTreeSet::from_iter(
-        entries.iter().flat_map(|it| it.sources.iter().map(|source| (source.record, it.topic))),
-    );
+    let coded = BTreeSet::from_iter(entries.iter().flat_map(|it| {
+        it.sources.iter().map(|source| (source.role.called(source.organisation), it.topic))
+    }));
     let mut gaps = BTreeMap::<String, Missing>::new();
     for entry in entries {
         for sheet in entry.items().filter_map(|it| it.sheet.as_ref()) {
-            let is_coded = |topic| coded.contains(&(&sheet.record.id, topic));
+            let is_coded = |topic| coded.contains(&(sheet.author.called(), topic));
             for (what, kind) in lacking(entry).into_iter().chain(uncoded(entry, is_coded)) {
                 let text =
                     format!("Record {} from {} {what}.", sheet.record.id, sheet.author.called());
@@ -49,7 +54,15 @@ fn lacking<'a>(entry: &Entry<'a>) -> Vec<(String, &'a str)> {
         ["result", "hasMember"].iter().flat_map(|it| at(entry.resource, it)).any(leads_nowhere);
     let lacks_content =
         !entry.attachments.is_empty() && entry.attachments.iter().all(|it| it.absent);
+    // A person who is contained in the resource was named on purpose.
+    let has_other_subject = entry.topic == Topic::OtherPerson
+        && other_person(&entry.writer, entry.resource).is_some_and(leads_nowhere);
     let own = [
+        (
+            has_other_subject,
+            "has entries that name another patient. They are listed apart",
+            entry.kind,
+        ),
         (is_drug_unknown, "refers to a drug or an ingredient that is not in the chart", entry.kind),
         (
             lacks_results,
@@ -64,19 +77,31 @@ fn lacking<'a>(entry: &Entry<'a>) -> Vec<(String, &'a str)> {
         .collect()
 }
 
-/// The sections of a document whose entries are not in the chart. `is_coded` says whether its record has entries of a topic.
+/// The sections of a document whose entries are not in the chart. `is_coded` says whether its author has entries of a topic.
 fn uncoded(entry: &Entry<'_>, is_coded: impl Fn(Topic) -> bool) -> Vec<(String, &'static str)> {
     let gap = |section: &Value| {
         let codes = texts(section, "code.coding.code");
         let (_, what, topic, kind) = SECTIONS.iter().find(|(code, ..)| codes.contains(code))?;
-        let is_only_text = section.get("text").is_some()
+        let is_only_text = says_something(entry, section)
             && section.get("emptyReason").is_none()
             && !is_coded(*topic);
         let lacks_entry =
             items(&section["entry"]).iter().any(|it| entry.writer.resolve(it).is_none());
-        let text =
-            format!("has a document that gives {what} only as text. Read it among the notes");
+        let text = match lacks_entry {
+            true => format!("has a document that lists {what} which are not in the chart"),
+            false => {
+                format!("has a document that gives {what} only as text. Read it among the notes")
+            }
+        };
         (is_only_text || lacks_entry).then_some((text, *kind))
     };
     items(&entry.resource["section"]).iter().filter_map(gap).collect()
+}
+
+/// Whether a section's narrative has more than its title, or than a statement that there is nothing.
+fn says_something(entry: &Entry<'_>, section: &Value) -> bool {
+    let title = BTreeSet::from_iter(words(word(section, "title")));
+    let is_empty =
+        |it: &String| title.contains(it) || EMPTY_WORDS.split(' ').any(|empty| empty == it);
+    words(&entry.writer.text(&section["text"])).any(|it| !is_empty(&it))
 }

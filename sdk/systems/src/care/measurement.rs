@@ -5,34 +5,10 @@ use serde_json::Value;
 
 use super::decimal::Decimal;
 use super::drugs::words;
-use super::text::{
-    Code, Writer, choice, clean, codes, concept_name, joined, other_name, quantity, stem,
-};
+use super::flags::Flag;
+use super::text::{Code, Writer, choice, clean, codes, concept_name, joined, quantity, stem};
+use super::units;
 use crate::resource::{items, texts, word};
-
-/// HL7's ObservationInterpretation codes that are common and cryptic.
-const FLAGS: [(&str, &str); 19] = [
-    ("HH", "critically high"),
-    ("LL", "critically low"),
-    ("AA", "critically abnormal"),
-    ("HU", "very high"),
-    ("LU", "very low"),
-    ("H", "high"),
-    ("L", "low"),
-    ("A", "abnormal"),
-    ("N", "normal"),
-    (">", "above the measurable range"),
-    ("<", "below the measurable range"),
-    ("POS", "positive"),
-    ("NEG", "negative"),
-    ("DET", "detected"),
-    ("ND", "not detected"),
-    ("IND", "indeterminate"),
-    ("R", "resistant"),
-    ("I", "intermediate"),
-    ("S", "susceptible"),
-];
-const CRITICAL_WORDS: [&str; 3] = ["critical", "critically", "panic"];
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct Measurement {
@@ -48,7 +24,7 @@ pub(super) struct Measurement {
     pub(super) critical: bool,
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(super) range: String,
-    /// `above` or `below`. Computed only if the source gives no flag, and one range in the value's own unit.
+    /// `above` or `below`. Computed only if no flag is understood, and there is one range in the value's dimension.
     #[serde(rename = "outsideRange", skip_serializing_if = "Option::is_none")]
     pub(super) outside_range: Option<&'static str>,
 }
@@ -86,18 +62,18 @@ impl Measurement {
         let values = values.filter(|(field, _)| matches!(stem(field), "value" | "conclusion"));
         let values = values.filter(|(field, it)| *field != "valueQuantity" || !is_only_unit(it));
         let quantity = choice(part, "value").and_then(|(_, it)| Quantity::of(it));
-        let flag = joined(items(&part["interpretation"]).iter().map(flag), ", ");
+        let flags = Vec::from_iter(items(&part["interpretation"]).iter().map(Flag::of));
         let ranges = items(&part["referenceRange"]);
         Self {
             value: joined(values.map(|(_, it)| writer.text(it)), "; "),
-            critical: is_critical(&flag),
+            critical: flags.iter().any(|it| it.is_critical),
             range: joined(ranges.iter().map(|it| writer.text(it)), " or "),
             outside_range: quantity
                 .as_ref()
-                .filter(|_| flag.is_empty())
+                .filter(|_| !flags.iter().any(|it| it.is_understood))
                 .and_then(|it| it.outside(ranges)),
             quantity,
-            flag,
+            flag: joined(flags.into_iter().map(|it| it.text), ", "),
         }
     }
 
@@ -111,6 +87,12 @@ impl Measurement {
 }
 
 impl Quantity {
+    /// The same amount in another unit. None unless the two differ only in spelling or scale.
+    pub(super) fn converted(&self, unit: &str) -> Option<Self> {
+        let value = self.value.shifted(units::shift(&self.unit, unit)?);
+        Some(Self { value, unit: unit.to_owned(), comparator: self.comparator.clone() })
+    }
+
     fn of(value: &Value) -> Option<Self> {
         let number = Decimal::of(if value.is_number() { value } else { &value["value"] })?;
         let unit = clean(value["code"].as_str().unwrap_or_else(|| word(value, "unit")));
@@ -127,13 +109,11 @@ impl Quantity {
                     || concept_name(it).to_lowercase().starts_with("normal")
             });
         let bound = |name: &str, away: char| {
-            let has_same_unit =
-                |it: &Self| it.unit == self.unit || quantity(&range[name]) == it.value.to_string();
-            Self::of(&range[name]).filter(|it| {
-                is_normal
-                    && (self.comparator.is_empty() || self.comparator.starts_with(away))
-                    && has_same_unit(it)
-            })
+            let given = Self::of(&range[name])?;
+            let is_bare = quantity(&range[name]) == given.value.to_string();
+            let applies =
+                is_normal && (self.comparator.is_empty() || self.comparator.starts_with(away));
+            if is_bare { Some(given) } else { given.converted(&self.unit) }.filter(|_| applies)
         };
         let above = bound("high", '>').filter(|it| self.value > it.value).map(|_| "above");
         above.or_else(|| bound("low", '<').filter(|it| self.value < it.value).map(|_| "below"))
@@ -159,30 +139,8 @@ impl Component {
     }
 }
 
-/// The meaning of the standard code, and the laboratory's own words if they say something else.
-fn flag(concept: &Value) -> String {
-    let own = concept_name(concept);
-    let meaning = |code: &str| FLAGS.iter().find(|(it, _)| *it == code).map(|(_, it)| *it);
-    let codes = texts(concept, "coding.code");
-    let Some(meaning) = codes.iter().copied().chain([own.as_str()]).find_map(meaning) else {
-        return joined([own.clone(), other_name(concept, &own)], ", ");
-    };
-    let lower = own.to_lowercase();
-    let adds_nothing = codes.contains(&own.as_str())
-        || FLAGS.iter().any(|(code, _)| *code == own)
-        || lower.split(' ').all(|word| meaning.contains(word));
-    if adds_nothing { meaning.to_owned() } else { format!("{meaning} ({own})") }
-}
-
 fn is_only_unit(quantity: &Value) -> bool {
     quantity
         .as_object()
         .is_some_and(|it| it.keys().all(|it| matches!(it.as_str(), "unit" | "system" | "code")))
-}
-
-fn is_critical(flag: &str) -> bool {
-    let lower = flag.to_lowercase();
-    let words = Vec::from_iter(lower.split(|it: char| !it.is_alphabetic()));
-    words.iter().any(|it| CRITICAL_WORDS.contains(it))
-        && !words.iter().any(|it| matches!(*it, "not" | "non"))
 }

@@ -6,18 +6,20 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::Value;
 
 use super::entry::{Entry, is_administrative};
+use super::panels::Panels;
 use super::text::Writer;
 use super::topic::Topic;
 use super::when::When;
+use super::{corrections, subject, timeline};
 use crate::chart::Chart;
 use crate::digest;
 use crate::resource::{items, word};
 
-/// The entries of the `wanted` topics, the newest first.
+/// The entries of the `wanted` topics, the newest first, with what follows from the others.
 pub(super) fn entries(chart: &Chart, wanted: impl Fn(Topic) -> bool) -> Vec<Entry<'_>> {
     let mut used = used_devices(chart);
     used.extend(authoring_devices(chart));
-    let mut merged = BTreeMap::<String, Entry<'_>>::new();
+    let (panels, mut merged) = (Panels::of(chart), BTreeMap::<String, Entry<'_>>::new());
     for item in chart.items.values() {
         let writer = Writer { chart, container: &item.value };
         // A contained Device is an instrument, or is described by the statement that contains it.
@@ -29,7 +31,7 @@ pub(super) fn entries(chart: &Chart, wanted: impl Fn(Topic) -> bool) -> Vec<Entr
             else {
                 continue;
             };
-            let mut entry = Entry::new(writer, item, resource, topic);
+            let mut entry = placed(Entry::new(writer, item, resource, topic), &panels);
             let (sources, flaws) =
                 (std::mem::take(&mut entry.sources), std::mem::take(&mut entry.flaws));
             let kept = merged.entry(identity(&entry)).or_insert(entry);
@@ -44,7 +46,24 @@ pub(super) fn entries(chart: &Chart, wanted: impl Fn(Topic) -> bool) -> Vec<Entr
         entry.flaws.dedup();
     }
     entries.sort_by_cached_key(|it| Reverse(it.when()));
+    corrections::apply(&mut entries);
+    timeline::apply(&mut entries, chart.now);
     entries
+}
+
+/// Adds whose fact it is, and what it belongs to. Both must be known before equal entries are merged.
+fn placed<'a>(mut entry: Entry<'a>, panels: &Panels<'_>) -> Entry<'a> {
+    let Entry { writer, resource, .. } = entry;
+    if let Some(person) = subject::other_person(&writer, resource) {
+        entry.name = format!("{} (about {})", entry.name, subject::called(&writer, person));
+        entry.topic = Topic::OtherPerson;
+    }
+    entry.finding = panels.finding(writer.chart, resource);
+    if !entry.finding.is_empty() {
+        entry.remarks.push(format!("belongs to {}", entry.finding));
+    }
+    entry.sources.iter_mut().for_each(|it| it.part_of = panels.parent(resource));
+    entry
 }
 
 /// Everything that the entry shows, with all codes and attached bytes behind it.

@@ -11,7 +11,7 @@ use super::series::{Series, series};
 use super::status::ENTERED_IN_ERROR;
 use super::topic::Topic;
 use super::{conflicts, gaps, merging, warnings};
-use crate::chart::{Chart, Missing};
+use crate::chart::{Chart, Missing, Origin};
 
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -19,6 +19,7 @@ pub(crate) struct Model<'a> {
     pub(super) patient: Person<'a>,
     pub(super) alerts: Vec<Alert<'a>>,
     pub(super) missing: Vec<Missing>,
+    pub(super) sources: &'a [Origin],
     pub(super) allergies: Vec<Entry<'a>>,
     pub(super) problems: Vec<Entry<'a>>,
     pub(super) medications: Vec<Entry<'a>>,
@@ -31,7 +32,7 @@ pub(crate) struct Model<'a> {
     pub(super) flags: Vec<Entry<'a>>,
     pub(super) encounters: Vec<Entry<'a>>,
     pub(super) notes: Vec<Entry<'a>>,
-    /// Care plans, goals, family history, orders for tests, and any type that has no topic.
+    /// Care plans, goals, orders for tests, any type that has no topic, and then what is about other people.
     pub(super) other: Vec<Entry<'a>>,
     pub(super) entered_in_error: Vec<Entry<'a>>,
 }
@@ -55,12 +56,14 @@ impl<'a> Model<'a> {
         let [results, vital_signs] = [Topic::Result, Topic::VitalSign].map(|it| series(take(it)));
         let patient = Person::of(chart);
         alerts.extend(patient.alerts());
-        for entries in [&allergies, &problems, &medications] {
-            alerts.extend(
-                conflicts::standing(entries).into_iter().chain(conflicts::denials(entries)),
-            );
-        }
-        alerts.extend(results.iter().chain(&vital_signs).flat_map(conflicts::of_results));
+        alerts.extend([&allergies, &problems].into_iter().flat_map(|it| conflicts::standing(it)));
+        alerts.extend(conflicts::of_drugs(&medications, chart.now));
+        alerts.extend(
+            [&allergies, &problems, &medications].into_iter().flat_map(|it| conflicts::denials(it)),
+        );
+        let all_series = Vec::from_iter(results.iter().chain(&vital_signs));
+        alerts.extend(conflicts::critical_results(&all_series));
+        alerts.extend(all_series.into_iter().flat_map(conflicts::of_results));
         alerts.sort_by(|one, other| {
             (one.severity, one.kind, &one.text).cmp(&(other.severity, other.kind, &other.text))
         });
@@ -68,6 +71,7 @@ impl<'a> Model<'a> {
             patient,
             alerts,
             missing: missing.into_iter().collect(),
+            sources: &chart.origins,
             allergies,
             problems,
             medications,
@@ -80,7 +84,7 @@ impl<'a> Model<'a> {
             flags: take(Topic::Flag),
             encounters: take(Topic::Encounter),
             notes: take(Topic::Note),
-            other: take(Topic::Other),
+            other: [take(Topic::Other), take(Topic::OtherPerson)].concat(),
             entered_in_error,
         }
     }

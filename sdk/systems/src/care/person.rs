@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use carecord_sdk::fhir::charts::have_different_numbers;
 use serde::Serialize;
 use serde_json::Value;
 
@@ -10,6 +11,9 @@ use super::entry::Source;
 use super::text::{Writer, clean, human_name, joined};
 use crate::chart::{Chart, Item};
 use crate::resource::{items, word};
+
+/// The most registrations whose record numbers are compared.
+const COMPARED_MAX: usize = 50;
 
 #[derive(Serialize)]
 pub(super) struct Person<'a> {
@@ -65,7 +69,7 @@ impl<'a> Person<'a> {
         let born = self.difference("date of birth", |it| &it.birth_date);
         let gender =
             self.difference("gender", |it| if it.gender == "unknown" { "" } else { &it.gender });
-        [self.death(), born, gender].into_iter().flatten().collect()
+        [self.death(), born, gender, self.numbers()].into_iter().flatten().collect()
     }
 
     fn death(&self) -> Option<Alert<'a>> {
@@ -98,6 +102,29 @@ impl<'a> Person<'a> {
         (!know.is_empty()).then(|| {
             Alert::new(Kind::Death, Severity::High, text, know.iter().map(|it| it.source.item))
         })
+    }
+
+    /// One issuer gives a person one number. A merge explains a second one.
+    fn numbers(&self) -> Option<Alert<'a>> {
+        let all = self.registrations.iter().filter(|it| it.source.item.is_by_practitioner());
+        let all = Vec::from_iter(all.take(COMPARED_MAX));
+        let linked = |it: &&&Registration<'a>| it.source.item.value.get("link").is_some();
+        let merging =
+            BTreeSet::from_iter(all.iter().filter(linked).map(|it| it.source.organisation));
+        let all =
+            Vec::from_iter(all.into_iter().filter(|it| !merging.contains(it.source.organisation)));
+        let differs = |one: &&Registration<'a>| {
+            all.iter()
+                .any(|it| have_different_numbers(&one.source.item.value, &it.source.item.value))
+        };
+        let differing = Vec::from_iter(all.iter().copied().filter(differs));
+        let sources = Vec::from_iter(differing.iter().map(|it| it.source.clone()));
+        let text = format!(
+            "The patient has different record numbers of one issuer {}. Check that all records are of one person.",
+            Source::whence(&sources)
+        );
+        let items = differing.iter().map(|it| it.source.item);
+        (!differing.is_empty()).then(|| Alert::new(Kind::Identity, Severity::High, text, items))
     }
 
     /// Two registrations that differ in this may be of two people. `1960` and `1960-02-03` do not differ.

@@ -47,7 +47,7 @@ fn forbids(entry: &Entry<'_>) -> bool {
 /// A prohibition's codes, and its name without a leading "no".
 fn keys(entry: &Entry<'_>) -> Vec<String> {
     let name = Vec::from_iter(words(&entry.name).skip_while(|it| it == "no")).join(" ");
-    tokens(entry).into_iter().chain((!entry.is_unnamed()).then_some(name)).collect()
+    entry.tokens().chain((!entry.is_unnamed()).then_some(name)).collect()
 }
 
 /// An order's codes, its name and the beginnings of its name, so that "MRI" forbids "MRI brain".
@@ -55,9 +55,5 @@ fn order_keys(order: &Entry<'_>) -> Vec<String> {
     let name = Vec::from_iter(words(&order.name));
     let lengths =
         (1..=name.len()).rev().filter(|it| *it <= BEGINNING_WORDS_MAX || *it == name.len());
-    tokens(order).into_iter().chain(lengths.map(|it| name[..it].join(" "))).collect()
-}
-
-fn tokens(entry: &Entry<'_>) -> Vec<String> {
-    entry.codes.iter().filter(|it| !it.is_general()).map(|it| it.token()).collect()
+    order.tokens().chain(lengths.map(|it| name[..it].join(" "))).collect()
 }

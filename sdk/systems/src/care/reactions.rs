@@ -25,12 +25,13 @@ pub(super) fn is_severe(entry: &Entry<'_>) -> bool {
 }
 
 /// Whether a name is only about relatives. A second clause may be about the patient.
-fn is_family_history(name: &str) -> bool {
+pub(super) fn is_family_history(name: &str) -> bool {
     let all = Vec::from_iter(words(name));
     let is_of_relative = matches!(
         Vec::from_iter(all.iter().map(String::as_str))[..],
         ["family", "history" | "hx", ..]
-            | ["fh" | "fhx", ..]
+            | ["no", "family", "history", ..]
+            | ["fh" | "fhx" | "familienanamnese", _, ..]
             | ["mother" | "father" | "sister" | "brother", "allergic", ..]
     );
     let mut later = name.split([',', ';', '.', '\n']).skip(1);

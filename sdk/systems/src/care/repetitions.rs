@@ -23,15 +23,15 @@ impl<'e, 'a> Done<'e, 'a> {
         let is_done = |it: &&Entry<'a>| {
             let counts =
                 it.topic == Topic::Procedure || (it.topic == Topic::Result && !has_failed(it));
-            counts && DONE.contains(&it.status.text.as_str())
+            counts && !it.is_replaced && DONE.contains(&it.status.text.as_str())
         };
         let mut done = BTreeMap::<String, BTreeMap<_, Vec<_>>>::new();
         for entry in entries.iter().rev().filter(is_done) {
             let Some(when) = entry.when() else { continue };
             let places =
                 BTreeSet::from_iter(entry.sources.iter().map(|it| it.role.called(it.organisation)));
-            for code in entry.codes.iter().filter(|it| !it.is_general()) {
-                let by_place = done.entry(code.token()).or_default();
+            for code in entry.tokens() {
+                let by_place = done.entry(code).or_default();
                 places.iter().for_each(|place| {
                     by_place.entry(*place).or_default().push((when.start, entry))
                 });

@@ -7,16 +7,20 @@ use serde::Serialize;
 
 use super::drugs::{has_phrase, words};
 use super::entry::Entry;
-use super::measurement::Component;
-use super::text::Code;
+use super::measurement::{Component, Measurement};
+use super::text::{Code, joined};
+use super::units;
 use super::when::When;
 
 /// Words in a test's name that do not tell it from another test with the same LOINC code.
 const NEUTRAL_WORDS: &str = "and blood by count in level levels mass measurement moles of or plasma result serum test the volume";
+/// Words that do, whoever uses them. So does any number, as in "2 h after the meal".
+const QUALIFIERS: &str = "left right links rechts fasting random peak trough pre post before after standing sitting supine \
+    lying arterial venous capillary urine csf fluid ionized ionised free direct corrected estimated target goal fetal cord";
 /// A result that is dated later than this after it was stored has a wrong date.
 const FUTURE_MAX_S: i64 = 2 * 86_400;
 /// Laboratories write these in the place of a result.
-const FAILURES: &str = "unknown,rejected,cancelled,canceled,pending,insufficient,inadequate,unsatisfactory,invalid,\
+pub(super) const FAILURES: &str = "unknown,rejected,cancelled,canceled,pending,insufficient,inadequate,unsatisfactory,invalid,\
     indeterminate,inconclusive,hemolyzed,haemolysed,clotted,contaminated,qns,tnp,unable,not done,not performed,\
     not sufficient,see note,see notes,see comment,see comments,see below,see report,specimen lost,sample lost,\
     in process,in progress,to follow,n a,not available,not applicable,not tested,not received,no result";
@@ -42,6 +46,30 @@ struct Usage {
     words: BTreeSet<String>,
     /// The codes that each other code system puts beside them.
     beside: BTreeMap<String, BTreeSet<Vec<String>>>,
+    /// Whether one hospital has several names for it, and so may mean several tests.
+    has_several_names: bool,
+}
+
+impl Usage {
+    /// The words of a name that the code's own names lack.
+    fn added(&self, name: &str) -> BTreeSet<String> {
+        let adds = |word: &String| {
+            !self.words.contains(word) && NEUTRAL_WORDS.split(' ').all(|it| it != word)
+        };
+        words(name).filter(adds).collect()
+    }
+
+    /// Those that make another test of it. Otherwise the code outranks the name, as with "Creatinine" and "CREAT".
+    fn distinguishing(&self, name: &str) -> BTreeSet<String> {
+        let is_qualifier = |word: &String| {
+            word.starts_with(|it: char| it.is_ascii_digit())
+                || QUALIFIERS.split(' ').any(|it| it == word)
+        };
+        self.added(name)
+            .into_iter()
+            .filter(|it| self.has_several_names || is_qualifier(it))
+            .collect()
+    }
 }
 
 /// Groups entries that are sorted with the newest first.
@@ -56,13 +84,29 @@ pub(super) fn series(entries: Vec<Entry<'_>>) -> Vec<Series<'_>> {
             usage.beside.entry(system).or_default().insert(codes);
         }
     }
+    let mut names = BTreeMap::new();
+    for entry in &entries {
+        let usage = usages.entry(loinc(entry)).or_default();
+        let added = usage.added(&entry.name);
+        for source in &entry.sources {
+            let author = source.role.called(source.organisation);
+            let first =
+                names.entry((loinc(entry), entry.kind, author)).or_insert_with(|| added.clone());
+            usage.has_several_names |= *first != added;
+        }
+    }
     let mut groups = BTreeMap::<Vec<String>, Vec<Entry<'_>>>::new();
     for entry in entries {
         groups.entry(test_of(&entry, &usages)).or_default().push(entry);
     }
     let mut all = Vec::from_iter(groups.into_values().filter_map(Series::new));
     all.sort_by_cached_key(|it| {
-        (!it.latest.iter().any(Entry::is_critical), it.name.to_lowercase())
+        // A susceptibility follows its organism.
+        let finding = it.latest.first().map(|it| it.finding.clone()).unwrap_or_default();
+        (
+            !it.latest.iter().any(Entry::is_critical),
+            joined([finding, it.name.clone()], " ").to_lowercase(),
+        )
     });
     all
 }
@@ -76,12 +120,8 @@ fn test_of(entry: &Entry<'_>, usages: &BTreeMap<Vec<String>, Usage>) -> Vec<Stri
         usage.is_none_or(|it| it.beside.get(system).is_some_and(|codes| codes.len() > 1))
     };
     let own_codes = other_codes(entry).into_iter().filter(|(system, _)| separates(system));
-    let adds = |word: &String| {
-        usage.is_none_or(|it| {
-            !it.words.contains(word) && NEUTRAL_WORDS.split(' ').all(|it| it != word)
-        })
-    };
-    let name = BTreeSet::from_iter(words(&entry.name).filter(adds));
+    let name =
+        usage.map_or_else(|| words(&entry.name).collect(), |it| it.distinguishing(&entry.name));
     let parts = BTreeSet::from_iter(
         entry.components.iter().filter(|it| !it.measurement.value.is_empty()).map(component_key),
     );
@@ -91,7 +131,7 @@ fn test_of(entry: &Entry<'_>, usages: &BTreeMap<Vec<String>, Usage>) -> Vec<Stri
         "{:?}",
         (entry.kind, entry.is_by_practitioner(), Vec::from_iter(own_codes), name, parts)
     );
-    [standard, vec![key, unnamed], context.to_vec()].concat()
+    [standard, vec![key, unnamed], context.to_vec(), vec![entry.finding.to_lowercase()]].concat()
 }
 
 fn component_key(component: &Component) -> String {
@@ -120,8 +160,9 @@ fn other_codes(entry: &Entry<'_>) -> BTreeMap<String, Vec<String>> {
 }
 
 impl<'a> Series<'a> {
-    fn new(entries: Vec<Entry<'a>>) -> Option<Self> {
+    fn new(mut entries: Vec<Entry<'a>>) -> Option<Self> {
         let name = entries.first()?.name.clone();
+        in_one_unit(&mut entries);
         // Where a test gives numbers, a text such as "haemolysed" does not take the place of the last one.
         let is_numeric = entries.iter().any(|it| it.measurement.quantity.is_some() && is_valid(it));
         let valid = || {
@@ -137,13 +178,36 @@ impl<'a> Series<'a> {
             settled.or_else(|| valid().next()).or_else(|| entries.first()).and_then(Entry::when);
         // Reports with one code can be about different organs, so each conclusion stays.
         let mut conclusions = BTreeSet::new();
+        let is_all_replaced = entries.iter().all(|it| it.is_replaced);
         let is_latest = |entry: &Entry<'_>| {
-            conclusion(entry).is_some_and(|it| conclusions.insert(it))
-                || entry.when().zip(last).is_none_or(|(own, last)| !own.is_before(&last))
+            is_all_replaced
+                || (!entry.is_replaced
+                    && (conclusion(entry).is_some_and(|it| conclusions.insert(it))
+                        || entry.when().zip(last).is_none_or(|(own, last)| !own.is_before(&last))))
         };
         let (latest, earlier): (Vec<_>, Vec<_>) = entries.into_iter().partition(is_latest);
         let trend = trend(&latest, &earlier);
         Some(Self { name, latest, earlier, trend })
+    }
+}
+
+/// Converts each quantity to the newest unit of its dimension. The value's text stays as the source wrote it.
+fn in_one_unit(entries: &mut [Entry<'_>]) {
+    let mut newest = BTreeMap::new();
+    let mut convert = |part: String, measurement: &mut Measurement| {
+        let Some(quantity) = &mut measurement.quantity else { return };
+        let unit = newest
+            .entry((part, units::scale(&quantity.unit).0))
+            .or_insert_with(|| quantity.unit.clone());
+        if let Some(converted) = quantity.converted(unit) {
+            *quantity = converted;
+        }
+    };
+    for entry in entries {
+        convert(String::new(), &mut entry.measurement);
+        for component in &mut entry.components {
+            convert(component_key(component), &mut component.measurement);
+        }
     }
 }
 
@@ -165,10 +229,11 @@ pub(super) fn says_failure(entry: &Entry<'_>) -> bool {
 }
 
 /// Whether a result can take the place of an older one.
-fn is_valid(entry: &Entry<'_>) -> bool {
+pub(super) fn is_valid(entry: &Entry<'_>) -> bool {
     let stored = entry.items().map(|it| it.stored()).max().unwrap_or_default();
     let is_dated = entry.when().is_some_and(|it| it.start <= stored + FUTURE_MAX_S);
     is_dated
+        && !entry.is_replaced
         && has_value(entry)
         && !says_failure(entry)
         && !matches!(entry.status.text.as_str(), "cancelled" | "registered")

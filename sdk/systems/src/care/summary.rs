@@ -17,11 +17,11 @@ use sections::{Section, sections};
 const PROFILES: &str = "http://hl7.org/fhir/uv/ips/StructureDefinition";
 const EMPTY_REASONS: &str = "http://terminology.hl7.org/CodeSystem/list-empty-reason";
 
-/// The document Bundle, with this `id`, made `now`.
-pub(crate) fn summary(chart: &Chart, base: &str, (id, now): (&str, i64)) -> String {
+/// The document Bundle, with this `id`.
+pub(crate) fn summary(chart: &Chart, base: &str, id: &str) -> String {
     let model = Model::of(chart);
     let issues = Vec::from_iter(model.alerts.iter().map(|it| it.issue(chart)));
-    let date = date_time(now).unwrap_or_default();
+    let date = date_time(chart.now).unwrap_or_default();
     let composition = Item::made(json!({
         "resourceType": "Composition",
         "id": id_of(&chart.patient, &chart.patient, id),
@@ -57,6 +57,7 @@ fn introduction(model: &Model<'_>) -> String {
     let first = "This summary is made from the records that you may open.".to_owned();
     let all = [first]
         .into_iter()
+        .chain(model.sources.iter().filter(|it| !it.is_gap()).map(|it| it.text.clone()))
         .chain(left_out)
         .chain(incomplete)
         .chain(model.missing.iter().map(|it| it.text.clone()));

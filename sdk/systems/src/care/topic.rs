@@ -2,7 +2,8 @@
 
 use serde_json::Value;
 
-use crate::resource::{texts, word};
+use super::subject::is_of_relatives;
+use crate::resource::{at, texts, word};
 
 /// Types that are administrative, or that other resources describe when they refer to them. Every other type is in the chart.
 const NOT_CLINICAL: &str = "Account AuditEvent Binary BodyStructure Bundle ChargeItem Claim ClaimResponse CodeSystem Coverage \
@@ -41,27 +42,25 @@ pub(super) enum Topic {
     Note,
     #[default]
     Other,
+    /// A family history on the problem list, or any entry whose subject is not the patient.
+    OtherPerson,
 }
 
 impl Topic {
     /// None if the resource is no entry of a chart.
     pub(super) fn of(resource: &Value) -> Option<Self> {
-        let has_code = |paths: &[&str], codes: &[&str]| {
-            paths.iter().flat_map(|path| texts(resource, path)).any(|it| codes.contains(&it))
-        };
-        let places =
-            ["scope.coding.code", "category.coding.code", "type.coding.code", "code.coding.code"];
         Some(match word(resource, "resourceType") {
             "AllergyIntolerance" => Self::Allergy,
+            "Condition" if is_of_relatives(resource) => Self::OtherPerson,
             "Condition" => Self::Problem,
             "Medication" => return None,
             kind if kind.starts_with("Medication") => Self::Medication,
             "Consent" | "DocumentReference" | "Observation" | "ServiceRequest"
-                if has_code(&places, &DIRECTIVE_CODES) =>
+                if is_directive(resource) =>
             {
                 Self::Directive
             }
-            "Observation" if has_code(&["category.coding.code"], &["vital-signs"]) => {
+            "Observation" if texts(resource, "category.coding.code").contains(&"vital-signs") => {
                 Self::VitalSign
             }
             "Observation" | "DiagnosticReport" => Self::Result,
@@ -76,4 +75,17 @@ impl Topic {
             _ => Self::Other,
         })
     }
+}
+
+/// A hospital's own code `adr` may as well mean an adverse drug reaction.
+fn is_directive(resource: &Value) -> bool {
+    let codings =
+        ["scope", "category", "type", "code"].map(|it| at(resource, &format!("{it}.coding")));
+    codings.concat().into_iter().any(|it| {
+        let code = word(it, "code");
+        let is_standard = code.contains(|it: char| it.is_ascii_digit())
+            || resource["resourceType"] == "Consent"
+            || word(it, "system").contains("hl7.org");
+        is_standard && DIRECTIVE_CODES.contains(&code)
+    })
 }

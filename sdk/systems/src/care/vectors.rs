@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use carecord_health::ids::Id;
+use carecord_health::records::Feed;
 use carecord_sdk::fhir::date::moments;
 use carecord_sdk::fhir::markup;
 use carecord_sdk::fhir::read::Document;
@@ -68,9 +69,7 @@ fn chart(vector: &Value) -> Chart {
         });
         let document = match given["unopened"].as_str() {
             Some(code) => Err(Unread::Unopened(code.to_owned())),
-            None => {
-                Document::read(given["content"].to_string().as_bytes()).map_err(|_| Unread::NotFhir)
-            }
+            None => Document::read(content(given).as_bytes()).map_err(|_| Unread::NotFhir),
         };
         let author = Author {
             id: Id::new(word(author, "id")).unwrap(),
@@ -85,15 +84,26 @@ fn chart(vector: &Value) -> Chart {
         })
     };
     let sheets = Vec::from_iter(items(&vector["records"]).iter().map(sheet));
-    Chart::new(&Id::new(word(vector, "patient")).unwrap(), &sheets)
+    let feeds = items(&vector["records"]).iter().filter_map(|it| {
+        let feed = it.get("feed")?;
+        let writer = Id::new(word(&it["author"], "id")).unwrap();
+        let state = Feed { read: feed.get("read").map(second), ended: feed["ended"] == true };
+        Some(((writer, word(feed, "name").to_owned()), state))
+    });
+    let patient = Id::new(word(vector, "patient")).unwrap();
+    Chart::new(&patient, &sheets, &feeds.collect(), second(&vector["now"]))
+}
+
+fn content(record: &Value) -> String {
+    let content = record["content"].to_string();
+    record["feed"]["name"].as_str().map_or(content.clone(), |it| Sheet::marked(&content, it))
 }
 
 /// The vector with its expected parts as the model gives them.
 fn completed(mut vector: Value) -> Value {
-    let (chart, now) = (chart(&vector), second(&vector["now"]));
+    let chart = chart(&vector);
     vector["chart"] = json!(Model::of(&chart));
-    let document: Value =
-        serde_json::from_str(&summary(&chart, "http://localhost", ("0", now))).unwrap();
+    let document: Value = serde_json::from_str(&summary(&chart, "http://localhost", "0")).unwrap();
     let composition = &document["entry"][0]["resource"];
     let lines = |part: &Value| {
         let rows = word(&part["text"], "div")
@@ -108,7 +118,7 @@ fn completed(mut vector: Value) -> Value {
     vector["summary"] =
         [composition].into_iter().chain(items(&composition["section"])).flat_map(lines).collect();
     for order in vector.get_mut("orders").and_then(Value::as_array_mut).into_iter().flatten() {
-        let checked = warnings::against(&chart, &Item::made(order["order"].clone()), now).unwrap();
+        let checked = warnings::against(&chart, &Item::made(order["order"].clone())).unwrap();
         order["warnings"] = checked.warnings.iter().map(|it| it.value["detail"].clone()).collect();
         order["caveats"] = checked.caveats.into();
     }

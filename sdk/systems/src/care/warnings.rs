@@ -1,21 +1,33 @@
-//! Warnings before an order: the patient is allergic to the drug, or the test was done recently.
+//! Warnings before an order: the patient is allergic to the drug or takes it already, or the test was done recently.
 //!
 //! A drug matches by code, name, ingredient or class. This is no drug database, so the absence of a warning proves nothing.
 
-use super::alert::Alert;
+use std::collections::BTreeSet;
+
+use super::alert::{Alert, Kind, Severity};
 use super::allergens::{Allergens, Substance};
-use super::entry::Entry;
+use super::conflicts::is_denial;
+use super::entry::{Entry, Source};
 use super::names::Contents;
 use super::prohibitions::Prohibitions;
 use super::repetitions::Done;
-use super::text::{Writer, concept_name};
+use super::text::{Writer, concept_name, joined};
 use super::topic::Topic;
 use super::when::When;
-use super::{gaps, merging};
+use super::{gaps, merging, timeline};
 use crate::chart::{Chart, Item};
+use crate::resource::{target, word};
 
-const DRUG_TYPES: [&str; 5] =
-    ["AllergyIntolerance", "Condition", "Flag", "MedicationRequest", "Medication"];
+const DRUG_TYPES: [&str; 6] = [
+    "AllergyIntolerance",
+    "Condition",
+    "Flag",
+    "MedicationRequest",
+    "MedicationStatement",
+    "Medication",
+];
+/// The most open entries of the same drug that are named.
+const DUPLICATES_MAX: usize = 5;
 const TEST_TYPES: [&str; 4] = ["Observation", "DiagnosticReport", "Procedure", "ServiceRequest"];
 
 /// The result of checking an order.
@@ -26,8 +38,8 @@ pub(crate) struct Checked {
     pub(crate) caveats: Vec<String>,
 }
 
-/// Checks an order that is about to be placed `now`. None if it does not say what is ordered.
-pub(crate) fn against(chart: &Chart, order: &Item, now: i64) -> Option<Checked> {
+/// Checks an order that is about to be placed. None if it does not say what is ordered.
+pub(crate) fn against(chart: &Chart, order: &Item) -> Option<Checked> {
     let is_drug = order.kind() != "ServiceRequest";
     let topic = if is_drug { Topic::Medication } else { Topic::Other };
     let entry = Entry::new(Writer { chart, container: &order.value }, order, &order.value, topic);
@@ -38,7 +50,7 @@ pub(crate) fn against(chart: &Chart, order: &Item, now: i64) -> Option<Checked> 
         false if concept_name(&order.value["code"]).is_empty() && entry.codes.is_empty() => {
             return None;
         }
-        false => check_service(&entry, &entries, now),
+        false => check_service(&entry, &entries, chart.now),
     };
     let (kinds, gaps) = (if is_drug { &DRUG_TYPES[..] } else { &TEST_TYPES }, gaps::gaps(&entries));
     caveats.extend(
@@ -92,10 +104,16 @@ fn check_service<'a>(
 fn check_drug<'a>(drug: &Entry<'a>, entries: &[Entry<'a>]) -> (Vec<Alert<'a>>, Vec<String>) {
     let allergens = Allergens::of(entries);
     let has_ended_match = !Allergens::ended(entries).against(drug).is_empty();
+    let (substance, taken) =
+        (Substance::of(drug), Vec::from_iter(entries.iter().filter(|it| is_taken(it))));
+    let could_match = allergens.has_drugs || !taken.is_empty();
     let caveats = [
         has_ended_match.then(|| "The drug matches an allergy that is marked inactive or resolved. Check that it no longer applies.".to_owned()),
-        (!Substance::of(drug).is_known())
+        (!substance.is_known())
             .then(|| "The order has no drug name, so only its code was compared.".to_owned()),
+        (substance.is_known() && !substance.is_listed() && could_match).then(|| {
+            "The drug was not recognised, so only its wording and codes were compared. Check its ingredients.".to_owned()
+        }),
         Contents::of(&drug.writer, drug.resource)
             .is_incomplete
             .then(|| "An ingredient of the drug is unknown.".to_owned()),
@@ -105,8 +123,48 @@ fn check_drug<'a>(drug: &Entry<'a>, entries: &[Entry<'a>]) -> (Vec<Alert<'a>>, V
                 allergens.unknown
             )
         }),
+        (allergens.unlisted > 0).then(|| {
+            format!(
+                "{} of the allergies were not recognised, so only their wording and codes were compared.",
+                allergens.unlisted
+            )
+        }),
     ];
-    (allergens.against(drug), caveats.into_iter().flatten().collect())
+    let warnings = allergens.against(drug).into_iter().chain(duplicates(drug, entries));
+    (warnings.collect(), caveats.into_iter().flatten().collect())
+}
+
+/// The open entries in the drug's timeline, apart from the order that it replaces.
+fn duplicates<'a>(drug: &Entry<'a>, entries: &[Entry<'a>]) -> Vec<Alert<'a>> {
+    let own = BTreeSet::from_iter(timeline::keys(drug));
+    let is_same =
+        |place: &usize| timeline::keys(&entries[*place]).iter().any(|it| own.contains(it));
+    let places = timeline::timelines(entries).into_iter().filter(|it| it.iter().any(is_same));
+    let prior = target(word(&drug.resource["priorPrescription"], "reference"));
+    let others = places.flatten().map(|it| &entries[it]).filter(|it| {
+        is_taken(it) && it.sources.iter().any(|it| Some(it.resource.as_str()) != prior)
+    });
+    let warning = |other: &Entry<'a>| {
+        let listed = joined([other.name.clone()].into_iter().chain(other.dose.clone()), ", ");
+        let text = format!(
+            "{} is ordered, and is already listed {}: {listed}",
+            drug.name,
+            Source::whence(&other.sources)
+        );
+        Alert::new(Kind::RepeatedTest, Severity::Moderate, text, other.items())
+    };
+    others
+        .filter(|_| drug.resource["doNotPerform"] != true)
+        .take(DUPLICATES_MAX)
+        .map(warning)
+        .collect()
+}
+
+fn is_taken(entry: &Entry<'_>) -> bool {
+    timeline::is_order(entry)
+        && entry.status.may_apply()
+        && entry.resource["doNotPerform"] != true
+        && !is_denial(entry)
 }
 
 fn is_relevant(topic: Topic) -> bool {

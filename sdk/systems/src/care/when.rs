@@ -1,6 +1,6 @@
 //! When something happened, as precisely as its source says.
 
-use carecord_sdk::fhir::date::moments;
+use carecord_sdk::fhir::date::{date_time, moments};
 
 const DAY_CHARS: usize = "2026-01-31".len();
 
@@ -22,6 +22,11 @@ impl When {
         Some(Self { start: instant.unwrap_or(calendar).0, is_instant: instant.is_some(), calendar })
     }
 
+    /// Of the instant itself, or else of its day, month or year.
+    pub(super) fn last_second(&self) -> i64 {
+        if self.is_instant { self.start } else { self.calendar.1 - 1 }
+    }
+
     /// Whether it is certainly earlier. A date is not earlier than a time on that date.
     pub(super) fn is_before(&self, other: &Self) -> bool {
         match self.is_instant && other.is_instant {
@@ -29,6 +34,11 @@ impl When {
             false => self.calendar.1 <= other.calendar.0,
         }
     }
+}
+
+/// The day, in UTC, of a second since 1970.
+pub(super) fn day_of(second: i64) -> String {
+    day(&date_time(second).unwrap_or_default()).to_owned()
 }
 
 /// The date part of a FHIR dateTime.

@@ -7,6 +7,7 @@ use carecord_sdk::fhir::read::Resource;
 use serde_json::{Value, json};
 
 use super::ids::{is_native, plain, served_as};
+use super::owner::Patients;
 use super::{Role, Sheet};
 use crate::resource::{about, items, name, target, text, word};
 
@@ -88,7 +89,7 @@ impl Item {
 /// `served` gives the name in the chart of the resource with an address.
 pub(super) fn item(
     sheet: &Arc<Sheet>,
-    resource: &Resource<'_>,
+    (resource, patients): (&Resource<'_>, &Patients<'_>),
     served: impl Fn(String) -> Option<String>,
 ) -> Item {
     let (own, is_native) =
@@ -108,7 +109,8 @@ pub(super) fn item(
         // The ledger says whose a record is, also where its Patient is in none.
         let is_subject = about(&own).contains(&reference)
             && target(reference).is_none_or(|it| it.starts_with("Patient/"))
-            && !reference.starts_with('#');
+            && !reference.starts_with('#')
+            && patients.may_be_owner(reference);
         [whole]
             .into_iter()
             .chain(nearby)

@@ -35,6 +35,8 @@ pub(crate) enum Reason {
     NotDelivered,
     /// A resource depends on another one, or on an attachment, that the chart does not have.
     Unresolved,
+    /// A synchronised system no longer updates the chart.
+    Outdated,
 }
 
 impl Missing {

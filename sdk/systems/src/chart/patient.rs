@@ -53,6 +53,6 @@ fn death<'a>(all: impl Iterator<Item = &'a Value>) -> Vec<(&'static str, Value)>
     }
 }
 
-fn is_replaced(patient: &Value) -> bool {
+pub(super) fn is_replaced(patient: &Value) -> bool {
     items(&patient["link"]).iter().any(|it| it["type"] == "replaced-by")
 }

@@ -5,6 +5,9 @@ use carecord_health::model::Record;
 use carecord_sdk::fhir::read::Document;
 use serde::{Deserialize, Serialize};
 
+/// A synchronised record begins with this, and then has the name of its source system.
+const SYSTEM_MARK: &str = "{\"meta\":{\"source\":\"urn:carecord:sync:";
+
 /// A record, and what it holds if that is FHIR.
 pub(crate) struct Sheet {
     pub(crate) record: Record,
@@ -43,6 +46,18 @@ pub(crate) enum Role {
 }
 
 impl Sheet {
+    /// A Bundle with the mark that [`Self::system`] reads.
+    pub(crate) fn marked(bundle: &str, system: &str) -> String {
+        format!("{SYSTEM_MARK}{system}\"}},{}", bundle.strip_prefix('{').unwrap_or(bundle))
+    }
+
+    /// The name of the system from which it was synchronised.
+    pub(crate) fn system(&self) -> Option<&str> {
+        let marked = self.document.as_ref().ok()?.json().strip_prefix(SYSTEM_MARK)?;
+        let name = marked.split('"').next().filter(|it| crate::resource::structure::is_id(it));
+        name.filter(|_| self.author.role == Role::Practitioner)
+    }
+
     /// A record whose content was not read. Its author is not looked up, because nothing is shown in their name.
     pub(crate) fn unread(record: &Record, why: Unread) -> Self {
         let role = if record.author == record.owner { Role::Patient } else { Role::Practitioner };

@@ -65,6 +65,11 @@ impl<'a> Absences<'a> {
         *self.binaries.get(key)?
     }
 
+    /// The gaps of the resources that name no patient of the source, and so may be anybody's.
+    pub(crate) fn unassigned(&self) -> impl Iterator<Item = &Gap> {
+        self.by_resource.values().filter(|it| it.cause == Cause::Unassigned)
+    }
+
     pub(super) fn has_vanished(&self, name: &str) -> bool {
         self.by_resource.get(name).is_some_and(|it| it.cause == Cause::Vanished)
     }

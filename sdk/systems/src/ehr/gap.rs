@@ -1,6 +1,10 @@
 //! What a source did not deliver. A gap is reported to the operator, and to everybody who reads the chart.
 
+use serde_json::Value;
+
 use super::LeftOut;
+use super::versions::is_subset;
+use crate::resource::word;
 
 /// One thing that could not be read.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -49,6 +53,12 @@ pub(crate) enum Cause {
     AttachmentFailed,
     /// A record could not be brought up to date.
     Outdated,
+    /// The source has another version than the stored one, and nothing says which is the newer.
+    NotTaken,
+    /// The source no longer has the patient.
+    Departed,
+    /// The records were emptied.
+    Withdrawn,
 }
 
 impl Gap {
@@ -66,6 +76,15 @@ impl Gap {
         let why = "the server no longer finds any that it had, which can mean a lost permission; \
             if they were deleted, run once with --accept-deletions";
         Self::new(Extent::Resource(name.to_owned()), Cause::Vanished, kind_of(name), why)
+    }
+
+    /// None unless the server says that it has left out some of the resource's elements.
+    pub(crate) fn of_subset(resource: &Value) -> Option<Self> {
+        let (kind, why) = (
+            word(resource, "resourceType"),
+            "some resources are tagged SUBSETTED, so they lack elements",
+        );
+        is_subset(resource).then(|| Self::new(Extent::unseen(kind), Cause::Withheld, kind, why))
     }
 
     /// A resource that does not say whose it is: the gap of its type, and its own.

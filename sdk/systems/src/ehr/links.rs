@@ -78,16 +78,17 @@ impl Links {
         Ok(Self { birth_dates: Some(birth_dates), ..self })
     }
 
-    /// A record number can be mistyped. If nothing else maps these Patients to the person, the date of birth must match too.
-    pub(super) fn check_birth_date<'a>(
+    /// A record number can be mistyped. If nothing else maps these Patients to the person, the date of birth and the
+    /// name must match too.
+    pub(super) fn check_confirmation(
         &self,
         person: &Id,
-        mut patients: impl Iterator<Item = &'a Value>,
-        in_ehr: &str,
+        patients: &[&Value],
+        born: &str,
     ) -> Result<(), &'static str> {
         let Some(dates) = &self.birth_dates else { return Ok(()) };
-        let is_mapped = patients.any(|it| self.mapped(it).contains(person));
-        if is_mapped { Ok(()) } else { dates.check(person, in_ehr) }
+        let is_mapped = patients.iter().any(|it| self.mapped(it).contains(person));
+        if is_mapped { Ok(()) } else { dates.check(person, born, patients) }
     }
 
     /// When this changes, the person must be read again.

@@ -9,12 +9,14 @@ use serde_json::Value;
 
 use super::absences::Absences;
 use super::gap::{Cause, Extent, Gap};
-use super::who::{Register, drop_foreign_links};
+use super::who::{Register, drop_foreign_links, link_by_id};
 use super::{Files, Finding, Known, LeftOut, Links, versions};
 use crate::resource::structure;
 
 /// Why there is no chart for somebody whom the source does not have.
 pub(crate) const NOBODY: &str = "no patient of the system is said to be them";
+/// The same for somebody whom it had before.
+pub(crate) const DELETED: &str = "their patient is deleted in the system";
 
 /// The charts of some files.
 pub(crate) struct Sorted<'a> {
@@ -69,6 +71,10 @@ impl Files {
             sorted.patients.insert(id.clone(), patient);
             sorted.charts.insert(id, chart);
         }
+        let addresses =
+            sorted.charts.iter().filter_map(|(id, it)| Some((it.patient.full_url?, id.as_str())));
+        let ids = BTreeMap::from_iter(addresses);
+        sorted.patients.values_mut().for_each(|it| link_by_id(it, &ids));
         sorted
     }
 }
@@ -173,7 +179,7 @@ impl<'a> People<'_, 'a> {
         } else if known.patients.iter().any(|id| self.register.has_let_go(id, known.by_list)) {
             Finding::Gone("their Patient in the EHR is no longer mapped to them")
         } else if !known.patients.is_empty() && known.patients.iter().all(is_gone) {
-            Finding::Gone("their patient is deleted in the system")
+            Finding::Gone(DELETED)
         } else {
             Finding::Unclear(NOBODY)
         }

@@ -19,7 +19,8 @@ pub(crate) fn compare(one: &Value, other: &Value) -> Ordering {
         key(one).zip(key(other)).map_or(Ordering::Equal, |(one, other)| one.cmp(&other))
     };
     // An export can stamp `lastUpdated` anew, so it does not make a preliminary result the newer one.
-    by(&|it| it["meta"]["versionId"].as_str()?.parse().ok())
+    by(&number)
+        .then_with(|| reopens(one, other, false).cmp(&reopens(other, one, false)))
         .then_with(|| by(&|it| stage(it).map(|_| i64::from(!is_preliminary(it)))))
         .then_with(|| by(&|it| moment(&it["meta"]["lastUpdated"])))
         .then_with(|| by(&stage))
@@ -30,6 +31,33 @@ pub(crate) fn compare(one: &Value, other: &Value) -> Ordering {
 pub(crate) fn is_earlier(one: &Value, other: &Value) -> bool {
     let changed = |it: &Value| moment(&it["meta"]["lastUpdated"]);
     changed(one).zip(changed(other)).is_some_and(|(one, other)| one < other)
+}
+
+/// Whether a laboratory has made a final result preliminary again, as it does when a culture turns positive.
+///
+/// An export can stamp `lastUpdated` anew, so that counts only between two `passes`, which show the change itself.
+pub(crate) fn reopens(new: &Value, settled: &Value, passes: bool) -> bool {
+    let by = |key: &dyn Fn(&Value) -> Option<i64>| {
+        key(new).zip(key(settled)).map(|(new, old)| new.cmp(&old))
+    };
+    let changed = by(&|it| moment(&it["meta"]["lastUpdated"])).filter(|_| passes);
+    let orders = [by(&number), by(&|it| moment(&it["issued"])), changed];
+    is_preliminary(new)
+        && stage(settled).is_some()
+        && !is_preliminary(settled)
+        && orders.into_iter().flatten().find(|it| it.is_ne()) == Some(Ordering::Greater)
+}
+
+/// Whether anything in `one` says that it is older than `other`.
+pub(crate) fn is_dated_earlier(one: &Value, other: &Value) -> bool {
+    let is_less = |key: &dyn Fn(&Value) -> Option<i64>| {
+        key(one).zip(key(other)).is_some_and(|(one, other)| one < other)
+    };
+    is_earlier(one, other) || is_less(&number) || is_less(&|it| moment(&it["issued"]))
+}
+
+fn number(resource: &Value) -> Option<i64> {
+    resource["meta"]["versionId"].as_str()?.parse().ok()
 }
 
 /// Whether the server says that it has left out some of the resource's elements.
@@ -68,12 +96,17 @@ mod tests {
     fn the_newer_version_wins_in_either_order() {
         let at = |status, time| json!({"status": status, "meta": {"lastUpdated": time}});
         let version = |status, id| json!({"status": status, "meta": {"versionId": id}});
+        let issued = |status, time| json!({"status": status, "issued": time});
         for (older, newer) in [
             (json!({"status": "preliminary"}), json!({"status": "corrected"})),
             (json!({"status": "final"}), json!({"status": "entered-in-error"})),
             (json!({"docStatus": "final"}), json!({"docStatus": "amended"})),
             (version("corrected", "9"), version("final", "10")),
             (at("active", "2026-03-06T12:00:00+09:00"), at("stopped", "2026-03-06T05:00:00Z")),
+            (
+                issued("final", "2026-03-06T00:00:00Z"),
+                issued("preliminary", "2026-03-07T00:00:00Z"),
+            ),
             (at("preliminary", "2026-03-07T00:00:00Z"), at("final", "2026-03-06T00:00:00Z")),
         ] {
             assert!(compare(&older, &newer).is_lt() && compare(&newer, &older).is_gt(), "{newer}");

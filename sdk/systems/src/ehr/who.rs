@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use carecord_health::ids::Id;
 use serde_json::Value;
 
+use super::names::have_different_given_names;
 use super::{Finding, Links};
 use crate::resource::{items, target, word};
 
@@ -77,8 +78,8 @@ impl<'a> Register<'a> {
         } else {
             let all = circle.iter().flat_map(|it| &self.families[it]).copied();
             let born = circle.iter().find_map(|id| self.patients[*id]["birthDate"].as_str());
-            let patients = all.clone().map(|id| &self.patients[id]);
-            match self.links.check_birth_date(person, patients, born.unwrap_or_default()) {
+            let patients = Vec::from_iter(all.clone().map(|id| &self.patients[id]));
+            match self.links.check_confirmation(person, &patients, born.unwrap_or_default()) {
                 Ok(()) => {
                     Ok([*survivor].into_iter().chain(all.filter(|it| it != survivor)).collect())
                 }
@@ -108,7 +109,8 @@ impl<'a> Register<'a> {
         };
         let is_one_person = circle.len() <= MERGES_MAX
             && patients().flat_map(|it| self.links.people(it)).all(|it| it == *person)
-            && ["birthDate", "gender"].iter().all(agree);
+            && ["birthDate", "gender"].iter().all(agree)
+            && !have_different_given_names(patients());
         if is_one_person { circle } else { BTreeSet::from([survivor]) }
     }
 }
@@ -125,6 +127,18 @@ pub(super) fn linked<'a>(patient: &'a Value, kind: &'a str) -> impl Iterator<Ite
         let other = word(&it["other"], "reference");
         other.strip_prefix("urn:uuid:").or_else(|| target(other)?.strip_prefix("Patient/"))
     })
+}
+
+/// A Bundle links its Patients by their entries' UUIDs, which need not be their ids. `ids` has those by address.
+pub(super) fn link_by_id(patient: &mut Value, ids: &BTreeMap<&str, &str>) {
+    let links = patient.get_mut("link").and_then(Value::as_array_mut).into_iter().flatten();
+    for reference in links.filter_map(|it| it.pointer_mut("/other/reference")) {
+        if let Some(id) =
+            reference.as_str().filter(|it| it.starts_with("urn:")).and_then(|it| ids.get(it))
+        {
+            *reference = format!("urn:uuid:{id}").into();
+        }
+    }
 }
 
 /// Another server's `Patient/2` is not this one's.

@@ -1,6 +1,5 @@
 //! The operations that read a whole chart for a clinician: `$chart`, `$summary` and `$warnings`.
 
-use carecord_client::clock::now_unix_s;
 use carecord_health::ids::Id;
 use serde_json::{Value, json};
 
@@ -22,7 +21,7 @@ impl Facade {
 
     pub(super) async fn summary(&self, reading: &Reading<'_>, id: &str) -> Answer {
         let (chart, uuid) = (whole(reading, id).await?, uuid::Uuid::new_v4().to_string());
-        Ok(fhir(200, summary(&chart, &self.base, (&uuid, now_unix_s()))))
+        Ok(fhir(200, summary(&chart, &self.base, &uuid)))
     }
 
     /// Checks an order that is not placed yet. Nothing is stored.
@@ -38,7 +37,7 @@ impl Facade {
         if about(&order.value).iter().any(|it| target(it) != Some(&format!("Patient/{id}"))) {
             return reading.refused(refuse(400, "the order is for another patient")).await;
         }
-        let Some(checked) = warnings::against(&chart, &order, now_unix_s()) else {
+        let Some(checked) = warnings::against(&chart, &order) else {
             let refusal = refuse(422, "the order has no code or name of a drug, test or procedure");
             return reading.refused(refusal).await;
         };

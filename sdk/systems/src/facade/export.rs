@@ -2,6 +2,7 @@
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
+use std::time::Duration;
 
 use carecord_client::clock::{moment, now_unix_s};
 use carecord_health::ids::Id;
@@ -22,6 +23,8 @@ const FILE: &str = "_file";
 const MISSING: &str = "_missing";
 /// The type of the file that lists what is missing.
 const OUTCOME: &str = "OperationOutcome";
+const NO_EARLIER_EXPORT: &str = "This server has no note of an export at or before _since, so older records that \
+    became readable after that time may be left out. Export once without _since.";
 const CANCELLED_MAX: usize = 1_000;
 
 /// The ids of the exports that were cancelled last.
@@ -50,9 +53,16 @@ impl Facade {
     }
 
     pub(super) async fn manifest(&self, reading: &Reading<'_>, given: &Parameters) -> Answer {
-        let (selection, time) = (self.check_export(given)?, moment(now_unix_s()));
+        let selection = self.check_export(given)?;
+        // What arrives with this export is noted in an earlier second, so that the next export does not repeat it.
+        let earlier = reading.charts(patients(given)?, &[]).await?;
+        if earlier.iter().any(|chart| chart.arrivals.values().any(|it| *it >= chart.now)) {
+            tokio::time::sleep(Duration::from_secs(1)).await;
+        }
+        drop(earlier);
+        let time = moment(now_unix_s());
         let charts = reading.charts(patients(given)?, &[]).await?;
-        let Selected { items, omissions } = selection.of(&charts, reading);
+        let Selected { items, omissions } = self.select(&selection, &charts, reading, given)?;
         let (outcome, deleted) = (omissions.outcome(), deleted(reading, &charts, &selection));
         reading.tell([]).await?;
         let mut counts = BTreeMap::<&str, usize>::new();
@@ -76,7 +86,7 @@ impl Facade {
     pub(super) async fn exported(&self, reading: &Reading<'_>, given: &Parameters) -> Answer {
         let selection = self.check_export(given)?;
         let charts = reading.charts(patients(given)?, &[]).await?;
-        let Selected { mut items, omissions } = selection.of(&charts, reading);
+        let Selected { mut items, omissions } = self.select(&selection, &charts, reading, given)?;
         let outcome = omissions.outcome();
         // A URL of an earlier release names its file with `_type`.
         let file = given.get(FILE).or_else(|| (given.get("_type")? == OUTCOME).then_some("error"));
@@ -99,6 +109,24 @@ impl Facade {
         Ok(ndjson(items.iter().map(|it| &it.text)))
     }
 
+    fn select<'c>(
+        &self,
+        selection: &Selection<'_>,
+        charts: &'c [Chart],
+        reading: &Reading<'_>,
+        given: &Parameters,
+    ) -> Answer<Selected<'c>> {
+        let mut selected = selection.of(charts, reading);
+        let whom = reading.access.patient().map(|it| vec![it.clone()]).or(patients(given)?);
+        let may_miss = |it: &Item| it.sheet.is_some() && it.stored() < selection.since;
+        if !self.shelf.arrivals.reach_back(whom.as_deref(), selection.since)
+            && charts.iter().flat_map(|it| it.items.values()).any(may_miss)
+        {
+            selected.omissions.add(NO_EARLIER_EXPORT);
+        }
+        Ok(selected)
+    }
+
     fn check_export<'a>(&self, given: &'a Parameters) -> Answer<Selection<'a>> {
         given.only(&[&KICK_OFF[..], &[JOB, FILE, MISSING]].concat())?;
         let job = given.get(JOB).map(|it| crate::digest(&[it]));
@@ -119,8 +147,12 @@ fn patients(given: &Parameters) -> Answer<Option<Vec<Id>>> {
 
 /// A deletion is as recent as its record's last change, so a later export may list it again.
 fn deleted(reading: &Reading<'_>, charts: &[Chart], selection: &Selection<'_>) -> Vec<Item> {
-    let all = charts.iter().flat_map(|chart| deletions::of(reading, chart).into_values());
-    all.filter(|it| selection.has_type_and_age(it)).collect()
+    let of_chart = |chart| {
+        deletions::of(reading, chart)
+            .into_values()
+            .filter(move |it| selection.has_type_and_age(chart, it))
+    };
+    charts.iter().flat_map(of_chart).collect()
 }
 
 fn transaction(deleted: &Item) -> Value {

@@ -26,7 +26,7 @@ const CARE_DATES: [(&str, &str); 9] = [
 pub(super) struct Selection<'a> {
     /// None stands for all.
     kinds: Vec<&'a str>,
-    since: i64,
+    pub(super) since: i64,
     /// A resource must pass one of the filters for its type, if there are any.
     filters: Vec<(&'a str, Criteria)>,
 }
@@ -61,7 +61,10 @@ impl<'a> Selection<'a> {
             own.map(|(_, it)| it.verdict(chart, item)).max() != Some(Verdict::No)
         };
         let items = charts.iter().flat_map(|chart| {
-            chart.items.values().filter(move |it| self.has_type_and_age(it) && passes(chart, it))
+            chart
+                .items
+                .values()
+                .filter(move |it| self.has_type_and_age(chart, it) && passes(chart, it))
         });
         let mut omissions = Omissions::of(reading, charts, &self.kinds);
         let asked = if self.kinds.is_empty() { &["*"][..] } else { &self.kinds };
@@ -71,10 +74,9 @@ impl<'a> Selection<'a> {
         Selected { items: items.collect(), omissions }
     }
 
-    pub(super) fn has_type_and_age(&self, item: &Item) -> bool {
-        let stored = item.sheets().map(|it| it.stored).max().unwrap_or_default();
+    pub(super) fn has_type_and_age(&self, chart: &Chart, item: &Item) -> bool {
         (self.kinds.is_empty() || self.kinds.contains(&item.kind()))
-            && item.changed().max(stored) >= self.since
+            && item.changed().max(chart.arrival(item)) >= self.since
     }
 }
 

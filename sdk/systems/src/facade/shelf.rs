@@ -3,12 +3,14 @@
 
 mod authors;
 mod cache;
+mod feeds;
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use carecord_client::clock::now_unix_s;
 use carecord_client::error::Outcome;
 use carecord_client::session::{from_sdk, retry};
 use carecord_health::ids::{Id, MspId};
@@ -19,10 +21,11 @@ use carecord_sdk::health::{Batch, OpenedVersion, Person};
 use futures::{StreamExt, TryStreamExt, stream};
 
 use super::answer::{Answer, Refusal, absent, refuse};
+use super::arrivals::Arrivals;
 use super::deletions::remove_deleted_patient;
 use super::scopes::Access;
 use crate::care::warnings;
-use crate::chart::{Chart, Item, Sheet, Unread};
+use crate::chart::{Chart, Feeds, Item, Sheet, Unread};
 use crate::ledger;
 use crate::resource::PATIENT_CARD;
 use authors::Authors;
@@ -46,6 +49,7 @@ pub(super) struct Shelf {
     purpose: Purpose,
     open: RefCell<(Cache, Instant)>,
     authors: Authors,
+    pub(super) arrivals: Arrivals,
 }
 
 /// One request's way through records.
@@ -66,13 +70,14 @@ fn key(record: &Record) -> [&Id; 2] {
 }
 
 impl Shelf {
-    pub(super) fn new(me: Person, purpose: Purpose, is_patient: bool) -> Self {
+    pub(super) fn new(me: Person, purpose: Purpose, is_patient: bool, arrivals: Arrivals) -> Self {
         Self {
             me,
             purpose,
             is_patient,
             open: RefCell::new((Cache::default(), Instant::now())),
             authors: Authors::default(),
+            arrivals,
         }
     }
 
@@ -125,6 +130,7 @@ impl Reading<'_> {
 
     /// Of these patients, or of all, with what the token may read. If only Patients are asked for, only their records are opened.
     pub(super) async fn charts(&self, whom: Option<Vec<Id>>, kinds: &[&str]) -> Answer<Vec<Chart>> {
+        let is_everybody = whom.is_none() && self.access.patient().is_none();
         let mut lists = self.lists(whom).await?;
         if kinds == ["Patient"] && lists.len() <= PATIENTS_MAX {
             stream::iter(lists.values_mut().map(Ok))
@@ -143,11 +149,22 @@ impl Reading<'_> {
             return Err(refuse(413, format!("a request opens at most {limits}: name a patient")));
         }
         let sheets = self.sheets(all()).await?;
-        let chart = |(patient, records): (&Id, &Vec<Record>)| {
-            let own = Vec::from_iter(records.iter().filter_map(|it| sheets.get(&key(it)).cloned()));
-            let mut chart = Chart::new(patient, &own);
+        let own = |(patient, records): (&Id, &Vec<Record>)| {
+            let own = records.iter().filter_map(|it| sheets.get(&key(it)).cloned());
+            (patient.clone(), Vec::from_iter(own))
+        };
+        let own = BTreeMap::from_iter(lists.iter().map(own));
+        let (feeds, now) = (feeds::of(self.shelf, &own).await, now_unix_s());
+        let mut arrivals = if kinds == ["Patient"] {
+            BTreeMap::new()
+        } else {
+            self.arrivals(&own, is_everybody, now)?
+        };
+        let chart = |((patient, own), feeds): ((Id, Vec<Arc<Sheet>>), Feeds)| {
+            let mut chart = Chart::new(&patient, &own, &feeds, now);
+            chart.arrivals = arrivals.remove(&patient).unwrap_or_default();
             self.sheets.borrow_mut().insert(patient.clone(), own);
-            if kinds.contains(&"Patient") && patient != self.shelf.me.id() {
+            if kinds.contains(&"Patient") && patient != *self.shelf.me.id() {
                 remove_deleted_patient(&mut chart);
             }
             // Warnings are made from the whole chart, so that they do not depend on an app's scopes.
@@ -158,7 +175,25 @@ impl Reading<'_> {
             self.access.restrict(&mut chart);
             chart
         };
-        Ok(lists.iter().map(chart).collect())
+        Ok(own.into_iter().zip(feeds).map(chart).collect())
+    }
+
+    /// Notes what is readable now. A patient who was asked for and has nothing readable is noted too.
+    fn arrivals(
+        &self,
+        sheets: &BTreeMap<Id, Vec<Arc<Sheet>>>,
+        is_everybody: bool,
+        now: i64,
+    ) -> Outcome<BTreeMap<Id, BTreeMap<Id, i64>>> {
+        let (notes, mut all) = (&self.shelf.arrivals, BTreeMap::new());
+        for patient in self.noted.borrow().keys() {
+            let own = sheets.get(patient).map_or(&[][..], Vec::as_slice);
+            all.insert(patient.clone(), notes.note(patient, own, now)?);
+        }
+        if is_everybody {
+            notes.note_everybody(|it| sheets.contains_key(it), now)?;
+        }
+        Ok(all)
     }
 
     /// Puts on the ledger that these are about to be shown.

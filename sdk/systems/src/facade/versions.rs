@@ -37,7 +37,7 @@ impl Facade {
             return reading.refused(versions.absent()).await;
         }
         let deletion = versions.deletion.iter().filter(|it| it.stored() >= since);
-        let changes = versions.all.iter().filter(|it| it.changed() >= since);
+        let changes = versions.all.iter().filter(|it| it.changed().max(it.stored()) >= since);
         let all =
             Vec::from_iter(deletion.map(|it| (it, true)).chain(changes.map(|it| (it, false))));
         let page = paging.page(&self.snapshots, &all, |(it, is_deletion)| {

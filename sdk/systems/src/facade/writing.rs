@@ -15,7 +15,7 @@ use super::answer::{Answer, Reply, etag, fhir, refuse, resource, with};
 use super::door::{Asked, Parameters};
 use super::shelf::Reading;
 use crate::chart::{Item, id_of};
-use crate::resource::{about, card, structure, target, text, word};
+use crate::resource::{about, card, is_not_for_patient, structure, target, text, word};
 use crate::{ledger, random};
 
 const ENTRIES_MAX: usize = 5_000;
@@ -208,6 +208,12 @@ pub(super) fn sound(text: &str) -> Answer<Value> {
     let value: Value = serde_json::from_str(text)
         .map_err(|_| refuse(400, "the request body is not JSON, or is nested too deeply"))?;
     structure::check(&value).map_err(|fault| refuse(422, fault))?;
+    if is_not_for_patient(&value) {
+        return Err(refuse(
+            422,
+            "the resource is labelled as not for the patient, who can read all of their records",
+        ));
+    }
     let document = carecord_sdk::fhir::read::Document::read(text.as_bytes())
         .map_err(|error| refuse(422, error))?;
     let is_plain =

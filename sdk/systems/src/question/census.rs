@@ -109,7 +109,7 @@ impl Census {
     fn add(&mut self, files: &Files, members: &[Id], links: &Links) {
         let sorted = files.sorted();
         let people = sorted.people(links);
-        self.add_gaps(&sorted.absences.common);
+        self.add_gaps(sorted.absences.common.iter().chain(sorted.absences.unassigned()));
         for member in members {
             let mut known = Known::default();
             match people.find(member, &mut known, &mut Vec::new()) {
@@ -119,6 +119,7 @@ impl Census {
                     );
                     let referred = values.iter().flat_map(references).filter_map(target).collect();
                     self.add_gaps(&people.gaps(&Known::default(), &known, &referred));
+                    self.add_gaps(&Vec::from_iter(values.iter().filter_map(Gap::of_subset)));
                     self.people.push(Facts::of(&chart));
                 }
                 Finding::Gone(reason) | Finding::Unclear(reason) => {
@@ -129,8 +130,8 @@ impl Census {
     }
 
     /// A Patient who is merely linked may be somebody else, and has not opted in.
-    fn add_gaps(&mut self, gaps: &[Gap]) {
-        for gap in gaps.iter().filter(|it| it.cause != Cause::Linked) {
+    fn add_gaps<'g>(&mut self, gaps: impl IntoIterator<Item = &'g Gap>) {
+        for gap in gaps.into_iter().filter(|it| it.cause != Cause::Linked) {
             if self.gaps.iter().all(|it| it.kind() != gap.kind()) {
                 self.gaps.push(gap.clone());
             }

@@ -38,6 +38,9 @@ struct Head {
     writer: String,
     /// Changes before this second of the server's clock are dealt with.
     since: Option<i64>,
+    /// A digest of a directory's file names, sizes and times, and when it was first seen.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    files: Option<(String, i64)>,
 }
 
 /// One patient.
@@ -93,6 +96,7 @@ impl Journal {
             source: source.to_owned(),
             writer: writer.to_owned(),
             since: None,
+            files: None,
         };
         let head = match read::<Head>(&folder.join(HEAD))? {
             Some(it) if it.schema != SCHEMA => {
@@ -140,6 +144,18 @@ impl Journal {
 
     pub(super) fn since(&self) -> Option<i64> {
         self.head.since
+    }
+
+    /// When a directory last changed, which is as current as its data can be.
+    pub(super) fn files_changed(&self) -> Option<i64> {
+        self.head.files.as_ref().map(|(_, at)| *at)
+    }
+
+    /// It is written with the next [`Self::go_on_from`].
+    pub(super) fn note_files(&mut self, fingerprint: &BTreeSet<String>, now: i64) {
+        let digest = crate::digest(&Vec::from_iter(fingerprint.iter().map(String::as_str)));
+        let same = self.head.files.take().filter(|(known, _)| *known == digest);
+        self.head.files = same.or(Some((digest, now)));
     }
 
     pub(super) fn go_on_from(&mut self, since: i64) -> Outcome<()> {

@@ -62,6 +62,17 @@ fn sentence(cause: Cause, kinds: &[&str], system: &str) -> String {
         Cause::Attachment | Cause::AttachmentFailed => {
             format!("Some attachments to {data} could not be fetched from {source}.")
         }
+        Cause::NotTaken => {
+            format!(
+                "Some {data} has another version in {source}, which may be newer and is not shown."
+            )
+        }
+        Cause::Departed => format!(
+            "The patient has disappeared from {source}. Its entries are shown as they were last read."
+        ),
+        Cause::Withdrawn => format!(
+            "All entries from {source} were withdrawn. They were deleted there, or may have been somebody else's."
+        ),
         Cause::Outdated => format!("Some {data} from {source} could not be updated, {so}."),
     }
 }

@@ -8,6 +8,7 @@ use carecord_sdk::card::Card;
 use serde_json::{Value, json};
 
 use super::placing::{is_supporting, is_visit};
+use crate::chart::Sheet;
 use crate::ehr::kind_of;
 use crate::resource::{card, text, texts, word};
 
@@ -58,7 +59,8 @@ impl Part {
         Self {
             digest: crate::digest(&Vec::from_iter(hashed)),
             resources: members.iter().map(|it| it.name.to_owned()).collect(),
-            content,
+            // The mark is not hashed, so that a record without one needs no new version.
+            content: Sheet::marked(&content, system),
             card,
         }
     }
@@ -75,7 +77,7 @@ impl Part {
         };
         Self {
             digest: crate::digest(&[&content]),
-            content,
+            content: Sheet::marked(&content, system),
             card: titled(title, system),
             resources: Vec::from_iter(outcome.map(|_| "OperationOutcome/missing".to_owned())),
         }

@@ -1,5 +1,7 @@
 //! One patient's resources: those that the source has delivered, and from the last copy those that it could not deliver.
 
+mod withholding;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use carecord_sdk::fhir::charts::Charted;
@@ -8,9 +10,11 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::journal::Page;
+use super::placing::is_supporting;
 use crate::ehr::{Cause, Extent, Gap, LeftOut, hashed_name, kind_of, name_of, versions};
 use crate::resource::flaws::Flaw;
-use crate::resource::{references, target, texts};
+use crate::resource::text::with_fields;
+use crate::resource::{REOPENED_ID, items, references, target, texts};
 
 /// A resource as the source sent it.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
@@ -23,6 +27,9 @@ pub(super) struct Held {
     pub(super) has_repeated_field: bool,
     /// Whether a different resource has the same id.
     pub(super) shares_id: bool,
+    /// The last final version of a result that is preliminary again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) reopened: Option<String>,
 }
 
 /// A chart, by the resources' names.
@@ -34,6 +41,17 @@ pub(super) struct Resources {
 }
 
 impl Held {
+    /// `text` with the version that it has reopened as a contained resource. None if there is none.
+    pub(super) fn with_reopened(&self, text: &str, value: &Value) -> Option<String> {
+        let dropped = ["meta", "text", "contained"].map(|it| (it, Value::Null));
+        let earlier = with_fields(
+            self.reopened.as_ref()?,
+            &[&dropped[..], &[("id", REOPENED_ID.into())]].concat(),
+        );
+        let contained = items(&value["contained"]).iter().cloned().chain(earlier.parse().ok());
+        Some(with_fields(text, &[("contained", contained.collect())]))
+    }
+
     /// The flaws that its value does not show.
     pub(super) fn flaws(&self) -> Vec<Flaw> {
         let shared =
@@ -62,6 +80,7 @@ impl Resources {
                 visit: encounter.map(visit),
                 has_repeated_field: whole.is_err(),
                 shares_id: false,
+                reopened: None,
             };
             if let Some((first, _)) = resources.all.get_mut(&name) {
                 let mark = crate::digest(&[resource.text])[..16].to_owned();
@@ -97,9 +116,8 @@ impl Resources {
 
     /// Takes from the copy what is `unread`, and what only that refers to.
     pub(super) fn restore(&mut self, unread: &BTreeSet<String>, copy: &BTreeMap<String, Held>) {
-        let is_supporting = |name: &&String| super::placing::is_supporting(name);
         let mut spare = Self::default();
-        for name in copy.keys().filter(is_supporting).filter(|_| !unread.is_empty()) {
+        for name in copy.keys().filter(|it| is_supporting(it)).filter(|_| !unread.is_empty()) {
             spare.insert(name.clone(), copy[name].clone(), Value::Null);
         }
         let mut open = Vec::from_iter(unread.iter().map(String::as_str));
@@ -114,39 +132,51 @@ impl Resources {
     }
 
     /// Keeps the copy of a resource that the source now has only in an older version, or only in part.
+    ///
+    /// Answers what is left out. If nothing says that the source's version is older, that is a gap too.
     pub(super) fn keep_newer(
         &mut self,
         copy: &BTreeMap<String, Held>,
         gaps: &[Gap],
-    ) -> Vec<LeftOut> {
-        let mut left_out = Vec::new();
+    ) -> (Vec<LeftOut>, Vec<Gap>) {
+        let (mut left_out, mut doubts) = (Vec::new(), Vec::new());
         for (name, (held, value)) in &mut self.all {
-            let Some(kept) = copy.get(name).filter(|it| it.text != held.text) else { continue };
+            let Some(kept) = copy.get(name) else { continue };
+            held.reopened = kept.reopened.clone().filter(|_| versions::is_preliminary(value));
+            if kept.text == held.text {
+                continue;
+            }
             let kept_value = serde_json::from_str(&kept.text).unwrap_or_default();
             // A lower version number alone proves nothing, because a resource that is created again starts at 1.
             let may_be_older = versions::is_preliminary(value)
                 || versions::is_earlier(value, &kept_value)
                 || gaps.iter().any(|it| it.covers(name));
             let is_part = versions::is_subset(value) && !versions::is_subset(&kept_value);
-            if is_part || (may_be_older && versions::compare(&kept_value, value).is_gt()) {
+            if !is_part && versions::reopens(value, &kept_value, true) {
+                let is_result = matches!(kind_of(name), "Observation" | "DiagnosticReport");
+                held.reopened = is_result.then(|| kept.text.clone());
+            } else if is_part || (may_be_older && versions::compare(&kept_value, value).is_gt()) {
+                let why = "an older version or a part of the stored one, which stays";
+                if is_part || versions::is_dated_earlier(value, &kept_value) {
+                    left_out.push(LeftOut::new(name, why));
+                } else {
+                    let why = "a version that may be older than the stored one, which stays";
+                    doubts.push(Gap::new(
+                        Extent::unseen(kind_of(name)),
+                        Cause::NotTaken,
+                        name,
+                        why,
+                    ));
+                }
                 (*held, *value) = (kept.clone(), kept_value);
-                left_out.push(LeftOut::new(
-                    name,
-                    "an older version or a part of the stored one, which stays",
-                ));
             }
         }
-        left_out
+        (left_out, doubts)
     }
 
     /// A gap for each type of which the source has sent a resource only in part.
     pub(super) fn subsets(&self) -> BTreeSet<Gap> {
-        let partial = self.all.iter().filter(|(_, (_, value))| versions::is_subset(value));
-        let why = "some resources are tagged SUBSETTED, so they lack elements";
-        partial
-            .map(|(name, _)| kind_of(name))
-            .map(|kind| Gap::new(Extent::unseen(kind), Cause::Withheld, kind, why))
-            .collect()
+        self.all.values().filter_map(|(_, value)| Gap::of_subset(value)).collect()
     }
 
     /// A resource stays with its visit's record when the Encounter itself is missing.

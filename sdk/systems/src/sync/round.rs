@@ -9,6 +9,7 @@ use carecord_client::error::{Failure, Outcome};
 use carecord_health::ids::Id;
 use futures::{StreamExt, stream};
 
+use super::heartbeat::Heartbeat;
 use super::journal::{Journal, LAYOUT, Page};
 use super::observer::SyncRound;
 use super::report::Report;
@@ -16,7 +17,7 @@ use super::roster::{Placed, Roster};
 use super::update::Update;
 use super::writing::Writer;
 use crate::ehr::{
-    Cause, Change, Extent, Feed, Gap, Links, Lists, People, Server, Source, fingerprint,
+    Cause, Change, Extent, Feed, Gap, LeftOut, Links, Lists, People, Server, Source, fingerprint,
 };
 
 const PATIENTS_AT_ONCE: usize = 4;
@@ -48,6 +49,7 @@ pub(super) struct Rounds {
     writer: Writer,
     journal: Journal,
     roster: Roster,
+    heartbeat: Heartbeat,
     options: Options,
     /// The changes of the last round, which the next lists again; for a folder, its files' sizes and times.
     seen: BTreeSet<String>,
@@ -75,6 +77,7 @@ impl Rounds {
             writer,
             journal,
             roster,
+            heartbeat: Heartbeat::default(),
             options,
             seen,
             lists,
@@ -85,7 +88,7 @@ impl Rounds {
 
     pub(super) async fn next(&mut self, links: Links) -> Outcome<Report> {
         let (allowing, incomplete) = self.roster.read(&self.writer.me).await?;
-        let now = self.note_changes(&links).await?;
+        let (begun, now) = (Instant::now(), self.note_changes(&links).await?);
         let is_due = |person: &&Id| {
             let page =
                 self.journal.pages.get(*person).filter(|it| it.marks == links.revision(person));
@@ -120,6 +123,7 @@ impl Rounds {
             self.journal.pages.insert(person, page);
         }
         self.options.is_all_due = false;
+        report.leave(None, Box::pin(self.announce(&allowing, now, begun)).await);
         self.resting.retain(|person, _| self.roster.has(person));
         for person in self.journal.pages.keys().filter(|it| !self.roster.has(it)) {
             self.journal.remove_copy(person)?;
@@ -127,6 +131,22 @@ impl Rounds {
         let is_refusing = |person: &&Id| incomplete.is_none() && !self.roster.has(person);
         let not_allowing = links.listed().filter(is_refusing).cloned().collect();
         Ok(Report { patients: allowing.len(), not_allowing, incomplete, ..report })
+    }
+
+    /// `now` is the source's time when the round had `begun`.
+    async fn announce(&mut self, patients: &Placed, now: i64, begun: Instant) -> Vec<LeftOut> {
+        let is_live = matches!(
+            (&self.source, self.lists.0),
+            (Source::Patients(_), Lists::All | Lists::AllButDeletions)
+        );
+        let changed =
+            self.journal.files_changed().filter(|_| matches!(self.source, Source::Folder(_)));
+        let age = |page: &Page| {
+            let read = page.read.map(|read| if is_live { now } else { read })?;
+            let current = page.known.exported.or(changed).unwrap_or(read);
+            Some(now.saturating_sub(current).saturating_add_unsigned(begun.elapsed().as_secs()))
+        };
+        self.heartbeat.send(&self.writer, (patients, &self.journal.pages), age).await
     }
 
     /// What monitoring learns of the round that `report` describes. A round that lacks a home channel counts as failed.
@@ -196,6 +216,9 @@ impl Rounds {
             if matches!(self.source, Source::Patients(_)) {
                 self.journal.keep(&person, &self.journal.pages[&person])?;
             }
+        }
+        if matches!(self.source, Source::Folder(_)) {
+            self.journal.note_files(&seen, now);
         }
         self.seen = seen;
         self.journal.go_on_from(now).map(|()| now)

@@ -20,7 +20,7 @@ use super::report::Report;
 use super::resources::Resources;
 use super::writing::Writer;
 use crate::ehr::{
-    Cause, Extent, Fetcher, Finding, Gap, Known, LeftOut, NOBODY, People, Server, kind_of,
+    Cause, DELETED, Extent, Fetcher, Finding, Gap, Known, LeftOut, NOBODY, People, Server, kind_of,
 };
 use crate::resource::flaws;
 
@@ -57,8 +57,14 @@ impl Update<'_> {
         let mut known = before.clone();
         let (chart, is_gone) = match people.find(self.person, &mut known, &mut left_out) {
             Finding::Chart(chart) => (chart, false),
-            Finding::Gone(_) if people.has_vanished(&before) && !self.accepts_deletions => {
-                let gap = Gap { extent: Extent::Anything, ..Gap::vanished("Patient") };
+            Finding::Gone(why)
+                if (why == DELETED || people.has_vanished(&before))
+                    && !before.names.is_empty()
+                    && !self.accepts_deletions =>
+            {
+                let why = "the source no longer has this patient, whose records stay; \
+                    to empty them, run once with --accept-deletions";
+                let gap = Gap::new(Extent::Anything, Cause::Departed, "Patient", why);
                 let mut report = self.tell_only(&gap, page).await?;
                 report.miss(Some(self.person), &[gap]);
                 return Ok(report);
@@ -94,7 +100,9 @@ impl Update<'_> {
             Box::pin(self.writer.empty_orphans(self.person, page, is_unread)).await?;
         report.absorb(emptied);
         gaps.extend(stuck);
-        report.absorb(self.tell(gaps.iter().chain(common), &open, page).await?);
+        let withdrawn = (is_gone && open.iter().any(|it| it != notice::PART))
+            .then(|| Gap::new(Extent::Anything, Cause::Withdrawn, "everything", "is withdrawn"));
+        report.absorb(self.tell(gaps.iter().chain(common).chain(&withdrawn), &open, page).await?);
         report.miss(Some(self.person), &gaps);
         report.leave(Some(self.person), left_out);
         Ok(report)
@@ -128,11 +136,11 @@ impl Update<'_> {
             };
             let subsets = resources.subsets();
             unread = before.names.iter().filter(is_unread).cloned().collect();
-            report
-                .leave(Some(self.person), resources.keep_newer(&copy.resources, &absences.common));
+            let (left_out, doubts) = resources.keep_newer(&copy.resources, &absences.common);
+            report.leave(Some(self.person), left_out);
             resources.restore(&unread, &copy.resources);
             resources.rejoin_visits(page, is_in_gap);
-            gaps.extend(subsets);
+            gaps.extend(subsets.into_iter().chain(doubts).chain(resources.withhold(chart)));
         }
         Draft { resources, unread, gaps, report }
     }
@@ -205,6 +213,8 @@ impl Update<'_> {
             let part = places[name.as_str()].first().copied().unwrap_or_default();
             let size = sizes.entry(part).or_default();
             let inlined = inliner.inlined((name, &held.text, value), size).await;
+            let inlined =
+                held.with_reopened(inlined.as_deref().unwrap_or(&held.text), value).or(inlined);
             let (text, found) =
                 flaws::marked(inlined.as_deref().unwrap_or(&held.text), value, &held.flaws());
             if inlined.is_some() || !found.is_empty() {

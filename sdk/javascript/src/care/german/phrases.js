@@ -99,7 +99,40 @@ export const PHRASES = {
   "Some data could not be updated.": "Einige Daten konnten nicht aktualisiert werden.",
   "A field was sent twice, and only its last value is shown.":
     "Eine Angabe wurde doppelt übermittelt. Nur der letzte Wert wird angezeigt.",
-  "A time was sent without its time zone.": "Eine Uhrzeit wurde ohne Zeitzone übermittelt.",
-  "Some required information was not sent.": "Eine Pflichtangabe wurde nicht übermittelt.",
-  "Some information was sent in a non-standard form.": "Eine Angabe wurde nicht im vorgesehenen Format übermittelt.",
+  "The source has different entries with one id. One of them may be outdated.":
+    "Die Quelle führt verschiedene Einträge unter einer Kennung. Einer davon kann veraltet sein.",
+  "Some entries have another version there, which may be newer.":
+    "Zu einigen Einträgen gibt es dort eine andere Fassung, die neuer sein kann.",
+  "The hospital's system no longer has the patient. Its entries are shown as they were last read.":
+    "Das System der Einrichtung führt die Person nicht mehr. Die Einträge zeigen den zuletzt gelesenen Stand.",
+  "All entries were withdrawn. They were deleted there, or may have been somebody else's.":
+    "Alle Einträge wurden zurückgezogen. Sie wurden dort gelöscht oder gehörten möglicherweise zu einer anderen Person.",
+  "{0} was read up to {1} {2} UTC.": "{0} wurde bis {1} {2} UTC gelesen.",
+  "{0} has not been read since {1}. Later changes are missing.":
+    "{0} wurde seit dem {1} nicht mehr gelesen. Spätere Änderungen fehlen.",
+  "{0} no longer updates this chart. Changes after {1} may be missing.":
+    "{0} aktualisiert diese Akte nicht mehr. Änderungen nach dem {1} können fehlen.",
+  "{0} last stored a record on {1}.": "{0} hat zuletzt am {1} ein Dokument abgelegt.",
+  "It has merged several registrations of the patient.": "Dort wurden mehrere Akten der Person zusammengeführt.",
+  "The patient has different record numbers of one issuer {0}. Check that all records are of one person.":
+    "Die Person hat {0} verschiedene Nummern desselben Ausstellers. Prüfen Sie, ob alle Dokumente zur selben Person gehören.",
+  "{0} has entries that name another patient. They are listed apart.":
+    "{0} enthält Einträge zu einer anderen Person. Sie sind gesondert aufgeführt.",
+  "{0} has a document that lists {1} which are not in the chart.": "{0} nennt {1}, zu denen die Einträge fehlen.",
+  "{0} (about {1})": "{0} (betrifft: {1})",
+  "another person": "eine andere Person",
+  "{0} (flag not understood)": "{0} (unbekannte Kennzeichnung)",
+  "belongs to {0}": "gehört zu {0}",
+  "replaces {0}": "ersetzt {0}",
+  "replaced by {0}": "ersetzt durch {0}",
+  "replaced by a later version": "durch eine spätere Fassung ersetzt",
+  "but {0}": "aber {0}",
+  "under the name {0}": "unter dem Namen {0}",
+  "the course runs until {0}": "die Einnahme läuft bis {0}",
+  "the course ended on {0}": "die Einnahme endete am {0}",
+  "{0} is ordered, and is already listed {1}: {2}": "{0} ist {1} bereits aufgeführt: {2}",
+  "The drug was not recognised, so only its wording and codes were compared. Check its ingredients.":
+    "Das Medikament wurde nicht erkannt. Daher wurden nur Wortlaut und Codes abgeglichen. Prüfen Sie die Wirkstoffe.",
+  "{0} of the allergies were not recognised, so only their wording and codes were compared.":
+    "{0} der Allergien wurden nicht erkannt. Daher wurden nur Wortlaut und Codes abgeglichen.",
 };

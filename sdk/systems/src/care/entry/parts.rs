@@ -10,6 +10,8 @@ use crate::care::text::{Detail, Writer, clean, concept_name, other_name};
 use crate::resource::{at, items, word};
 
 const FLAW_TAG: &str = "urn:carecord:flaw";
+/// The flaws that can change what a resource says. The others concern only the operator.
+const CLINICAL_FLAWS: [&str; 2] = ["duplicate-id", "duplicate-field"];
 
 #[derive(Clone, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -101,5 +103,6 @@ pub(super) fn narrative(writer: &Writer<'_>, resource: &Value, is_unnamed: bool)
 
 pub(super) fn flaws(resource: &Value) -> Vec<String> {
     let tags = at(resource, "meta.tag").into_iter().filter(|it| it["system"] == FLAW_TAG);
+    let tags = tags.filter(|it| CLINICAL_FLAWS.contains(&word(it, "code")));
     tags.map(|it| clean(it["display"].as_str().unwrap_or_else(|| word(it, "code")))).collect()
 }

@@ -38,8 +38,14 @@ pub(in crate::care) struct Source<'a> {
     /// The prescriber, performer or author that the resource names. Only its writer vouches for this.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(in crate::care) by: String,
+    /// The `resource` of the report or panel that a result is in.
+    #[serde(rename = "partOf", skip_serializing_if = "String::is_empty")]
+    pub(in crate::care) part_of: String,
     #[serde(skip)]
     pub(in crate::care) item: &'a Item,
+    /// Whether the entry is made from a resource inside `item`.
+    #[serde(skip)]
+    pub(in crate::care) is_contained: bool,
 }
 
 impl<'a> Source<'a> {
@@ -63,6 +69,8 @@ impl<'a> Source<'a> {
                 .find_map(|it| texts(resource, it).first().copied())
                 .unwrap_or_default(),
             by: PEOPLE.iter().map(named).find(|it| !it.is_empty()).unwrap_or_default(),
+            part_of: String::new(),
+            is_contained: !std::ptr::eq(resource, &item.value),
             item,
         })
     }

@@ -26,6 +26,7 @@ pub(super) fn line(entry: &Entry<'_>, trend: Option<&str>, is_ambiguous: bool) -
         .then(|| format!("the source data is flawed: {}", entry.flaws.join(", ")));
     let parts = [value(entry), status(entry), trend.unwrap_or_default().to_owned()]
         .into_iter()
+        .chain(entry.remarks.iter().cloned())
         .chain(entry.dose.iter().cloned())
         .chain(reactions)
         .chain(

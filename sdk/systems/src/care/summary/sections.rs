@@ -7,6 +7,7 @@ use crate::care::entry::Entry;
 use crate::care::model::Model;
 use crate::care::series::Series;
 use crate::care::status::Phase;
+use crate::care::topic::Topic;
 use crate::chart::Item;
 
 const ORDERS: &[&str] = &["MedicationRequest", "MedicationStatement", "Medication"];
@@ -43,6 +44,7 @@ pub(super) fn sections(model: &Model<'_>, issues: &[Item]) -> Vec<Section> {
         required("Problems", "11450-4", &["Condition"]).with(open(&model.problems)),
         required("Medication", "10160-0", ORDERS)
             .with(open(&model.medications).filter(|it| ORDERS.contains(&it.kind))),
+        own("Replaced orders").with(replaced(model)),
         own("Medication last dispensed or given").with(last_given(model)),
         ips("Advance directives", "42348-3", &["Consent"]).with(model.directives.iter()),
         ips("Medical devices", "46264-8", &["Device", "DeviceUseStatement"])
@@ -54,12 +56,14 @@ pub(super) fn sections(model: &Model<'_>, issues: &[Item]) -> Vec<Section> {
         ips("Procedures", "47519-4", &["Procedure"]).with(model.procedures.iter()),
         ips("Results", "30954-2", &["Observation", "DiagnosticReport"]).with_latest(&model.results),
         ips("Vital signs", "8716-3", &["Observation"]).with_latest(&model.vital_signs),
+        own("Family history and other people").with(about_others(model)),
     ]
 }
 
 /// How many entries of each sort no section lists.
 pub(super) fn left_out(model: &Model<'_>) -> [(usize, &'static str); 7] {
     let listed = open(&model.medications).filter(|it| ORDERS.contains(&it.kind)).count()
+        + replaced(model).count()
         + last_given(model).count();
     let earlier = model.results.iter().chain(&model.vital_signs).map(|it| it.earlier.len());
     [
@@ -68,7 +72,10 @@ pub(super) fn left_out(model: &Model<'_>) -> [(usize, &'static str); 7] {
         (in_phase(&model.flags, Phase::Past).count(), "inactive flags"),
         (model.encounters.len(), "visits"),
         (model.notes.len(), "notes"),
-        (model.other.len(), "other entries such as care plans and family history"),
+        (
+            model.other.len() - about_others(model).count(),
+            "other entries such as care plans and family history",
+        ),
         (model.entered_in_error.len(), "entered in error"),
     ]
 }
@@ -112,6 +119,15 @@ fn open<'e, 'a>(entries: &'e [Entry<'a>]) -> impl Iterator<Item = &'e Entry<'a>>
 
 fn in_phase<'e, 'a>(entries: &'e [Entry<'a>], phase: Phase) -> impl Iterator<Item = &'e Entry<'a>> {
     entries.iter().filter(move |it| it.status.phase == phase)
+}
+
+/// Orders that their source still calls open.
+fn replaced<'e, 'a>(model: &'e Model<'a>) -> impl Iterator<Item = &'e Entry<'a>> {
+    model.medications.iter().filter(|it| it.is_replaced)
+}
+
+fn about_others<'e, 'a>(model: &'e Model<'a>) -> impl Iterator<Item = &'e Entry<'a>> {
+    model.other.iter().filter(|it| it.topic == Topic::OtherPerson)
 }
 
 /// The last dispense and the last administration of each drug, and any that is still in progress.

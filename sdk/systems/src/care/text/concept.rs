@@ -89,6 +89,11 @@ impl Code {
         is_placeholder || self.is_broad()
     }
 
+    /// Whether it identifies one thing. A code means nothing without its system.
+    pub(crate) fn is_specific(&self) -> bool {
+        !self.system.is_empty() && !self.is_general()
+    }
+
     fn is_broad(&self) -> bool {
         GENERAL.iter().any(|(system, codes)| self.system == *system && codes.contains(&&*self.code))
     }

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::types::number;
-use super::{Writer, choice, clean, joined};
+use super::{Writer, choice, clean, concept_name, joined};
 use crate::care::decimal::Decimal;
 use crate::resource::{items, texts, word};
 
@@ -52,13 +52,17 @@ const REPEAT: [&str; 9] = [
 impl Writer<'_> {
     /// A Dosage. The prescriber's text and the structured dose are both written, because they can disagree.
     pub(in crate::care) fn dosage(&self, dosage: &Value, is_one_of_several: bool) -> String {
-        let doses = items(&dosage["doseAndRate"]).iter().chain([dosage]).map(|it| self.dose(it));
+        let parts = items(&dosage["doseAndRate"]);
+        let doses = parts.iter().chain([dosage]).map(|it| self.dose(it));
+        // A loading dose and a maintenance dose are not alternatives.
+        let between = if parts.iter().any(|it| !kind(it).is_empty()) { " and " } else { " or " };
         let needed = choice(dosage, "asNeeded").map_or_else(String::new, |(_, why)| match why {
             Value::Bool(true) => "as needed".to_owned(),
             Value::Bool(false) => String::new(),
             why => format!("as needed for {}", self.text(why)),
         });
-        let structured = joined([joined(doses, " or "), self.text(&dosage["timing"]), needed], " ");
+        let structured =
+            joined([joined(doses, between), self.text(&dosage["timing"]), needed], " ");
         let is_used = |field: &str| {
             ["sequence", "text", "doseAndRate", "dose", "rate", "timing", "asNeeded"]
                 .contains(&super::stem(field))
@@ -87,7 +91,19 @@ impl Writer<'_> {
         let dose = dose.unwrap_or_else(|| format!("dose {} (no unit given)", text("dose")));
         let amount = joined([dose].into_iter().chain(rate), " ");
         let is_calculated = texts(part, "type.coding.code").contains(&"calculated");
-        if is_calculated && !amount.is_empty() { format!("{amount} (calculated)") } else { amount }
+        let label = if is_calculated { "calculated".to_owned() } else { kind(part) };
+        if label.is_empty() || amount.is_empty() { amount } else { format!("{amount} ({label})") }
+    }
+}
+
+/// What a dose is for, such as "loading dose". Empty if the type only says how it was arrived at.
+fn kind(part: &Value) -> String {
+    let name = concept_name(&part["type"]);
+    let is_plain = |said: &str| ["ordered", "calculated"].contains(&&*said.to_lowercase());
+    if is_plain(&name) || texts(part, "type.coding.code").into_iter().any(is_plain) {
+        String::new()
+    } else {
+        name
     }
 }
 

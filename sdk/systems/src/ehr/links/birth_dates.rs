@@ -1,4 +1,4 @@
-//! Checks a confirmed record number against the date of birth that was confirmed with it (decision 52).
+//! Checks a confirmed record number against the date of birth and the name that were confirmed with it (decision 52).
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -10,13 +10,18 @@ use carecord_client::state::UserEntry;
 use carecord_client::wallet::Wallet;
 use carecord_health::ids::Id;
 use carecord_sealing::EncryptionKey;
+use serde_json::Value;
 use sha2::{Digest, Sha256};
+
+use crate::ehr::names::is_called;
 
 const CONTEXT: &[u8] = b"carecord-confirmed-birth-date-v1";
 const HPKE_KEY_BYTES: usize = 32;
 
 const DIFFERENT: &str = "the EHR's patient with their record number has another date of birth than \
     the confirmed one; check the number and the date on the portal's front desk page";
+const OTHER_NAME: &str = "the EHR's patient with their record number has another name than the \
+    confirmed one; check the number and the name on the portal's front desk page";
 const NOT_IN_EHR: &str = "the EHR's patient with their record number has no full date of birth, so \
     the number cannot be checked; add the date in the EHR, or map the patient with --patients";
 const UNREADABLE: &str = "their account was confirmed before this user first synchronised, so the \
@@ -48,11 +53,20 @@ impl BirthDates {
         self.links.get(person)?.birth_dates.first().cloned()
     }
 
-    /// Fails with the reason, unless `in_ehr` is the confirmed date.
-    pub(super) fn check(&self, person: &Id, in_ehr: &str) -> Result<(), &'static str> {
+    /// Fails with the reason, unless the `patients` were `born` on the confirmed date and one has the confirmed name.
+    pub(super) fn check(
+        &self,
+        person: &Id,
+        born: &str,
+        patients: &[&Value],
+    ) -> Result<(), &'static str> {
         let confirmed = self.decrypt(person).ok_or(UNREADABLE)?;
-        let day = in_ehr.get(.."YYYY-MM-DD".len()).ok_or(NOT_IN_EHR)?;
-        if confirmed == day.as_bytes() { Ok(()) } else { Err(DIFFERENT) }
+        let day = born.get(.."YYYY-MM-DD".len()).ok_or(NOT_IN_EHR)?;
+        // The name follows the date, padded with spaces. Earlier releases confirmed the date alone.
+        let name =
+            String::from_utf8_lossy(confirmed.strip_prefix(day.as_bytes()).ok_or(DIFFERENT)?);
+        let is_alike = patients.iter().filter_map(|it| is_called(it, &name)).max();
+        if is_alike == Some(false) && !name.trim().is_empty() { Err(OTHER_NAME) } else { Ok(()) }
     }
 
     fn decrypt(&self, person: &Id) -> Option<Vec<u8>> {

@@ -229,7 +229,7 @@ impl Criterion {
         let (chart, item) = place?;
         match self.parameter.name {
             // A client that asks for what is new must not miss an old result that arrived late.
-            "_lastUpdated" => Some(date_time(item.stored()).into()),
+            "_lastUpdated" => Some(date_time(chart.arrival(item)).into()),
             // A flawed resource that does not name its patient is about the owner of its record.
             "patient" | "subject" => (self.parameter.references(value).is_empty()
                 && ALL.contains_key(item.kind())

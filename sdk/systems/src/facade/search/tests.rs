@@ -122,7 +122,12 @@ fn names_are_found_without_their_special_letters() {
 
 #[test]
 fn an_allergy_without_a_status_may_be_active() {
-    let chart = Chart::new(&carecord_health::ids::Id::new("1".repeat(32)).unwrap(), &[]);
+    let chart = Chart::new(
+        &carecord_health::ids::Id::new("1".repeat(32)).unwrap(),
+        &[],
+        &Default::default(),
+        0,
+    );
     let active =
         Criteria::read("AllergyIntolerance", &Parameters::of("clinical-status=active")).unwrap();
     for (code, expected) in [("confirmed", Verdict::Unknown), ("refuted", Verdict::No)] {

@@ -1,0 +1,77 @@
+//! Which panel, report or finding each result belongs to.
+
+use std::collections::BTreeMap;
+
+use serde_json::Value;
+
+use super::drugs::has_phrase;
+use super::names::own_name;
+use super::series::FAILURES;
+use super::text::{Writer, joined};
+use crate::chart::{Chart, Item};
+use crate::resource::{items, word};
+
+/// A culture's report has organisms, an organism has a panel, and that has the susceptibilities.
+const DEPTH_MAX: usize = 6;
+/// The links between results, the weakest first. Each says whether it leads to the parent.
+const LINKS: [(&str, bool); 3] = [("result", false), ("derivedFrom", true), ("hasMember", false)];
+
+/// The parent of each result, with the item that is or contains that parent.
+pub(super) struct Panels<'a>(BTreeMap<*const Value, (&'a Value, &'a Item)>);
+
+impl<'a> Panels<'a> {
+    pub(super) fn of(chart: &'a Chart) -> Self {
+        let mut parents = BTreeMap::new();
+        for (field, leads_up) in LINKS {
+            for item in chart.of_kind("DiagnosticReport").chain(chart.of_kind("Observation")) {
+                let all = [&item.value].into_iter().chain(items(&item.value["contained"]));
+                for own in all.filter(|it| it["status"] != "entered-in-error").map(|it| (it, item))
+                {
+                    for other in
+                        items(&own.0[field]).iter().filter_map(|it| linked(chart, item, it))
+                    {
+                        let (child, parent) = if leads_up { (own, other) } else { (other, own) };
+                        if !leads_up || !finding(chart, parent).is_empty() {
+                            parents.insert(std::ptr::from_ref(child.0), parent);
+                        }
+                    }
+                }
+            }
+        }
+        Self(parents)
+    }
+
+    /// `Type/id` of the report or panel. Empty if there is none.
+    pub(super) fn parent(&self, result: &Value) -> String {
+        self.0.get(&std::ptr::from_ref(result)).map(|(_, item)| item.name()).unwrap_or_default()
+    }
+
+    /// The nearest finding above a result, such as `Culture: Escherichia coli`. Empty if there is none.
+    pub(super) fn finding(&self, chart: &Chart, result: &Value) -> String {
+        let up = |it: &Value| self.0.get(&std::ptr::from_ref(it)).copied();
+        let above = std::iter::successors(up(result), |(it, _)| up(it)).take(DEPTH_MAX);
+        above.map(|it| finding(chart, it)).find(|it| !it.is_empty()).unwrap_or_default()
+    }
+}
+
+/// What a lay person writes does not regroup a hospital's results.
+fn linked<'a>(
+    chart: &'a Chart,
+    from: &'a Item,
+    reference: &Value,
+) -> Option<(&'a Value, &'a Item)> {
+    let found = Writer { chart, container: &from.value }.resolve(reference)?;
+    let item = chart.at(word(reference, "reference")).unwrap_or(from);
+    (found["resourceType"] == "Observation"
+        && item.is_by_practitioner() == from.is_by_practitioner())
+    .then_some((found, item))
+}
+
+fn finding(chart: &Chart, (parent, item): (&Value, &Item)) -> String {
+    let writer = Writer { chart, container: &item.value };
+    let value = writer.text(&parent["valueCodeableConcept"]) + &writer.text(&parent["valueString"]);
+    if value.is_empty() || has_phrase(&value, FAILURES) {
+        return String::new();
+    }
+    joined([own_name(parent), value], ": ")
+}
