@@ -78,12 +78,22 @@ impl Chart {
             })
         };
         // Within its record a resource also answers to `Type/id`, whatever its address is.
-        let served = BTreeMap::from_iter(written().flat_map(|(sheet, it, _)| {
+        let mut served = BTreeMap::from_iter(written().flat_map(|(sheet, it, _)| {
             let addresses =
                 [format!("{}/{}/{}", sheet.record.id, it.kind, it.id), address(sheet, &it)];
             let name = served_as(sheet, &it);
             addresses.map(|address| ((&sheet.record.author, address), name.clone()))
         }));
+        // Synchronisation spreads a system's resources over records. An id that two of them share leads nowhere.
+        let mut synchronised = BTreeMap::<_, BTreeSet<String>>::new();
+        for (sheet, it, _) in written() {
+            if let Some(system) = sheet.system() {
+                let key = (&sheet.record.author, format!("{system} {}/{}", it.kind, it.id));
+                synchronised.entry(key).or_default().insert(served_as(sheet, &it));
+            }
+        }
+        let unique = synchronised.into_iter().filter(|(_, names)| names.len() == 1);
+        served.extend(unique.filter_map(|(key, mut names)| Some((key, names.pop_first()?))));
         let current = sheets.iter().flat_map(|it| it.document.iter().flat_map(Document::resources));
         let current = BTreeSet::from_iter(current.map(|it| it.text.as_ptr()));
         for (sheet, resource, patients) in written() {

@@ -43,6 +43,7 @@ pub(crate) use directory::fingerprint;
 pub(crate) use files::Files;
 pub(crate) use gap::{Cause, Extent, Gap, kind_of};
 pub(crate) use links::Links;
+pub(crate) use names::is_somebody_else;
 pub(crate) use people::{DELETED, NOBODY, People, hashed_name, name_of};
 pub(crate) use searches::KINDS;
 pub(crate) use server::Server;

@@ -162,3 +162,20 @@ test("an export since the last one has what a later grant makes readable, also a
     ],
   );
 });
+
+test("a Patient that becomes somebody else is held back, and a corrected date of birth is taken", async (t) => {
+  const it = await scene(t);
+  const become = (given, birthDate) => Object.assign(it.server.resources[0], { name: [{ given: [given] }], birthDate });
+  const sync = async (...options) => {
+    await it.sync(...options);
+    const chart = await it.read();
+    return [chart.patient.birthDate, chart.missing.length];
+  };
+  become("Ida", "1960-01-02");
+  await sync();
+  become("Ida", "1960-02-01");
+  assert.deepEqual(await sync(), ["1960-02-01", 0]);
+  become("Jon", "1990-03-04");
+  assert.deepEqual(await sync(), ["1960-02-01", 1]);
+  assert.deepEqual(await sync("--accept-deletions"), ["1990-03-04", 0]);
+});

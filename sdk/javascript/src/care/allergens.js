@@ -1,10 +1,20 @@
-// What a drug is checked against: allergies, reactions among the problems and flags, and orders not to give a drug.
+// What a drug is checked against: allergies, reactions that are recorded elsewhere, and orders not to give a drug.
 
 import { deniedScope } from "./denials.js";
-import { allergenMarks, drugMarks, isKnown, isListedSubstance, isNonDrug, substanceOf } from "./drugs.js";
+import { allergenMarks, drugMarks, ingredients, isKnown, isListedSubstance, isNonDrug, substanceOf } from "./drugs.js";
 import { isFamilyHistory, namesReaction } from "./subject.js";
-import { ALLERGY_STATUS, ENTERED_IN_ERROR, FORBIDDEN, MATCHES_MAX, SEVERE, VAGUE } from "./tables.js";
-import { distinct, ensure, hasPhrase, joined, sortedBy, texts } from "./values.js";
+import {
+  ALLERGY_STATUS,
+  CAUSES,
+  ENTERED_IN_ERROR,
+  FORBIDDEN,
+  HARMS,
+  MATCHES_MAX,
+  SEVERE,
+  TOLERATED,
+  VAGUE,
+} from "./tables.js";
+import { distinct, ensure, hasPhrase, joined, sortedBy, texts, words } from "./values.js";
 
 /** @import { Substance } from "./drugs.js" */
 /** @import { Fact } from "./facts.js" */
@@ -20,11 +30,41 @@ const needsNotes = (substance) =>
 /** @param {Fact} fact */
 const isReaction = ({ codes, name }) =>
   codes.some((it) => it.system?.includes("icd-10") && it.code.startsWith(ALLERGY_STATUS)) ||
-  (namesReaction(name) && !isFamilyHistory(name));
+  ((namesReaction(name) || isHarm(name)) && !isFamilyHistory(name));
+/** @param {string} name */
+const isHarm = (name) => hasPhrase(name, HARMS) && hasPhrase(name, CAUSES) && ingredients(name).length > 0;
+
+/** A text without clauses such as "tolerates cefalexin". @param {string} text */
+function untolerated(text) {
+  const isTolerated = (/** @type {string} */ clause) =>
+    TOLERATED.split(",").some((it) => words(clause).join(" ").startsWith(`${it} `)) && !hasPhrase(clause, "but,except");
+  return text
+    .split(/[(),;.]/)
+    .filter((it) => !isTolerated(it))
+    .join(",");
+}
+
+/** Whether a drug is no longer taken because of a reaction to it. @param {Fact} fact */
+const isStoppedForReaction = (fact) =>
+  fact.topic === "Medication" && !fact.mayApply && namesReaction(untolerated(fact.detail("status reason")));
+
+/** Whether an allergy's note or narrative, or a flag, names a drug. Such a text may warn of it or clear it. @param {Substance} drug @param {Fact[]} facts */
+export function isMentioned(drug, facts) {
+  const said = (/** @type {Fact} */ it) =>
+    it.topic === "Allergy" ? [it.detail("note"), it.writer.text(it.resource.text)] : it.topic === "Flag" ? it.name : [];
+  const marks = allergenMarks({ codes: [], names: facts.filter((it) => it.mayApply).flatMap(said) });
+  return drugMarks(drug).some((it) => marks.has(it));
+}
 
 /** @param {Fact} fact */
 function speaksAgainstDrugs(fact) {
-  if (fact.topic === "Medication") return fact.status.startsWith(FORBIDDEN);
+  if (fact.topic === "Medication") return fact.status.startsWith(FORBIDDEN) || isStoppedForReaction(fact);
+  if (fact.topic === "Other")
+    return (
+      fact.type === "AdverseEvent" &&
+      fact.resource.suspectEntity !== undefined &&
+      fact.resource.actuality !== "potential"
+    );
   return (
     (fact.topic === "Allergy" || ((fact.topic === "Problem" || fact.topic === "Flag") && isReaction(fact))) &&
     !deniedScope(fact)
@@ -45,9 +85,9 @@ export class Allergens {
 
   /** A severe reaction resolves, but the allergy that caused it stays. @param {Fact[]} facts */
   static current(facts) {
-    return new Allergens(
-      facts.filter((it) => it.mayApply || (it.topic === "Problem" && hasEnded(it) && hasPhrase(it.name, SEVERE))),
-    );
+    const lasts = (/** @type {Fact} */ it) =>
+      (it.topic === "Problem" && hasPhrase(it.name, SEVERE)) || isStoppedForReaction(it);
+    return new Allergens(facts.filter((it) => it.mayApply || (hasEnded(it) && lasts(it))));
   }
 
   /** Converted documents mark allergies as inactive or resolved although they still apply. @param {Fact[]} facts */
@@ -69,7 +109,8 @@ export class Allergens {
       else if (mayBeDrug && !isListedSubstance(substance)) this.unlisted++;
       if (fact.topic !== "Medication" && needsNotes(substance))
         substance.names = [...substance.names, fact.detail("note"), ...texts(fact.resource, "reaction.description")];
-      for (const mark of allergenMarks(substance)) ensure(this.#byMark, mark, () => []).push(place);
+      for (const mark of allergenMarks({ ...substance, names: substance.names.map(untolerated) }))
+        ensure(this.#byMark, mark, () => []).push(place);
     }
   }
 
@@ -79,7 +120,11 @@ export class Allergens {
     const places = drugMarks(substanceOf(drug)).flatMap((it) => this.#byMark.get(it)?.slice(0, MATCHES_MAX) ?? []);
     return sortedBy(distinct(places), (it) => it).map((place) => {
       const fact = this.#facts[place];
-      return objection(fact.topic === "Medication" ? "prohibition" : "allergy", drug, fact);
+      return objection(
+        fact.topic === "Medication" && !isStoppedForReaction(fact) ? "prohibition" : "allergy",
+        drug,
+        fact,
+      );
     });
   }
 }
@@ -88,7 +133,9 @@ export class Allergens {
 export function objection(kind, order, against) {
   const text = (/** @type {Wording} */ w) => {
     const { name, status, certainty, reactions = [] } = w.entry(against);
-    const note = needsNotes(substanceOf(against)) && against.detail("note", w);
+    const note = isStoppedForReaction(against)
+      ? against.detail("status reason", w)
+      : needsNotes(substanceOf(against)) && against.detail("note", w);
     const remarks =
       kind === "prohibition" ? status : joined([hasEnded(against) && status, certainty, note, ...reactions], "; ");
     const who = against

@@ -21,7 +21,7 @@ import {
   word,
   words,
 } from "./values.js";
-import { day, isBefore, latestOf, whenOf } from "./when.js";
+import { day, instantOf, isBefore, latestOf, whenOf } from "./when.js";
 import { PLAIN } from "./wording.js";
 
 /** @import { Fact } from "./facts.js" */
@@ -92,8 +92,9 @@ function drugConflict(said, now) {
   const isStop = (/** @type {Fact} */ it) => ends(it, newest);
   const ended = said.filter((it) => !it.mayApply && (isStop(it) || !endedBefore(it, newest)));
   const opposed = fromOtherSystems(open, ended, isStop);
-  // Courses that follow each other may well have different doses.
-  const running = open.filter((it) => (courseEnd(it) ?? now) >= now && (courseStart(it) ?? now) <= now);
+  // Courses that follow each other may well have different doses, and so may a draft.
+  const isIdle = (/** @type {Fact} */ it) => it.status === "draft" || it.resource.intent === "proposal";
+  const running = open.filter((it) => !isIdle(it) && (courseEnd(it) ?? now) >= now && (courseStart(it) ?? now) <= now);
   const restriction = (/** @type {Fact} */ fact) =>
     [FORBIDDEN, "on hold"].find((it) => fact.status.startsWith(it)) ?? "none";
   const areUnequal = dosesDiffer(running) || differ(running, restriction);
@@ -177,8 +178,13 @@ function values(fact, w) {
 }
 
 /** FHIR does not say when an order was stopped, so this is the entry's own date. @param {Fact} fact @param {Wording} w */
-const dateIfEnded = ({ topic, mayApply, bestDate }, w) =>
-  topic === "Medication" && !mayApply && bestDate ? w.say("(entry dated {0})", w.date(day(bestDate))) : "";
+function dateIfEnded(fact, w) {
+  if (fact.topic !== "Medication" || fact.mayApply || !fact.bestDate) return "";
+  const [date, end] = [w.date(day(fact.bestDate)), courseEnd(fact)];
+  return end === undefined
+    ? w.say("(entry dated {0})", date)
+    : w.say("(entry dated {0}, running until {1})", date, w.date(day(instantOf(end))));
+}
 
 /**
  * `Gout: active at A, but resolved at B and refuted at C`.

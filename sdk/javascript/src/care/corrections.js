@@ -2,7 +2,7 @@
 
 import { valuesText } from "./measurement.js";
 import { hasValue } from "./series.js";
-import { REOPENED_ID, STAGES } from "./tables.js";
+import { CORRECTED, REOPENED_ID, STAGES } from "./tables.js";
 import { compare, distinct, ensure, inKeyOrder, items, joined, word } from "./values.js";
 import { whenOf } from "./when.js";
 import { PLAIN } from "./wording.js";
@@ -15,12 +15,22 @@ const isReopened = (resource) => resource?.id === REOPENED_ID;
 
 /** @param {Fact[]} facts */
 export function applyCorrections(facts) {
+  replaceVersions(facts, true);
+  // A correction may correct the time as well.
+  replaceVersions(facts, false);
+}
+
+/** @param {Fact[]} facts @param {boolean} isByTime */
+function replaceVersions(facts, isByTime) {
   /** @type {Map<string, Set<Fact>>} */
   const versions = new Map();
   for (const fact of facts.filter((it) => it.topic === "Result" || it.topic === "VitalSign"))
-    for (const key of keysOf(fact)) ensure(versions, key, () => new Set()).add(fact);
-  for (const same of inKeyOrder(versions).filter((it) => it.size > 1)) {
+    for (const key of keysOf(fact, isByTime)) ensure(versions, key, () => new Set()).add(fact);
+  // Serial samples can share an order number, so only a pair counts across times.
+  for (const same of inKeyOrder(versions).filter((it) => it.size === 2 || (isByTime && it.size > 2))) {
     const [newest, ...older] = ordered([...same].filter((it) => !it.isReplaced));
+    if (!isByTime && (!CORRECTED.includes(newest?.status) || older.some((it) => CORRECTED.includes(it.status))))
+      continue;
     for (const fact of older) {
       newest.remark((w) => w.say("replaces {0}", joined([valuesText(w.entry(fact), w), w.entry(fact).status], ", ")));
       fact.replace((w) => w.say("replaced by a later version"));
@@ -32,8 +42,8 @@ export function applyCorrections(facts) {
   }
 }
 
-/** Equal for the versions of one result. An accession number is shared by all tests of a specimen. @param {Fact} fact */
-function keysOf(fact) {
+/** Equal for the versions of one result. An accession number is shared by all tests of a specimen. @param {Fact} fact @param {boolean} isByTime */
+function keysOf(fact, isByTime) {
   const { resource, plain } = fact;
   const reopened = fact.origins.filter(
     (it) => items(it.item.value.contained).some(isReopened) && (isReopened(resource) || it.item.value === it.resource),
@@ -41,7 +51,13 @@ function keysOf(fact) {
   const identifiers = STAGES.includes(fact.status) ? items(resource.identifier) : [];
   const key = (/** @type {Fhir} */ { system, value }) => {
     const test = fact.tokens.toSorted()[0] ?? fact.name.toLowerCase();
-    const context = [fact.type, fact.items[0].isByPractitioner, fact.finding, fact.detail("site"), plain.date];
+    const context = [
+      fact.type,
+      fact.items[0].isByPractitioner,
+      fact.finding,
+      fact.detail("site"),
+      isByTime && plain.date,
+    ];
     return `(${JSON.stringify([system, value, test, context])}`;
   };
   const named = identifiers.filter((it) => typeof it?.system === "string" && typeof it.value === "string");

@@ -3,7 +3,7 @@
 import { decimal, times } from "./decimal.js";
 import { dosagesOf } from "./dosage.js";
 import { HOURS, HOURS_MAX } from "./tables.js";
-import { sortedBy, string, texts, word } from "./values.js";
+import { sortedBy, string, texts, word, words } from "./values.js";
 import { lastSecond, whenOf } from "./when.js";
 
 /** @import { Fact } from "./facts.js" */
@@ -18,10 +18,14 @@ export function inHours(count, unit) {
   return hours >= 1 && hours <= HOURS_MAX ? hours : undefined;
 }
 
+/** @param {Fhir} duration */
+const hoursOf = (duration) =>
+  inHours(decimal(duration?.value), word(string(duration?.code) ?? duration?.unit).toLowerCase());
+
 /** When a duration that began at `start` is over. @param {number | undefined} start @param {Fhir} duration */
-function after(start, duration, count = 1) {
-  const hours = inHours(decimal(duration?.value), word(string(duration?.code) ?? duration?.unit).toLowerCase());
-  return start === undefined || !hours ? undefined : start + hours * count * HOUR_S;
+function after(start, duration) {
+  const hours = hoursOf(duration);
+  return start === undefined || !hours ? undefined : start + hours * HOUR_S;
 }
 
 /** The second at which it begins, or else at which it was recorded. @param {Fact} fact */
@@ -44,9 +48,26 @@ export function courseEnd(fact) {
   return end;
 }
 
-/** When the first supply and all refills are used up. @param {Fact} fact */
+/** When the doses, the days in the instruction's text, or the supply with all refills are used up. The latest counts. @param {Fact} fact */
 export function supplyEnd(fact) {
   const { numberOfRepeatsAllowed: refills, expectedSupplyDuration } = fact.resource.dispenseRequest ?? {};
   const fills = 1 + (Number.isInteger(refills) ? Math.min(Math.max(refills, 0), 99) : 0);
-  return after(courseStart(fact), expectedSupplyDuration, fills);
+  const supplied = (hoursOf(expectedSupplyDuration) ?? 0) * fills;
+  const [start, lasts] = [courseStart(fact), Math.max(supplied, sum(dosagesOf(fact.resource).map(hoursOfStep)))];
+  return start === undefined || !lasts ? undefined : start + lasts * HOUR_S;
+}
+
+/** @param {number[]} all */
+const sum = (all) => all.reduce((one, other) => one + other, 0);
+
+/** From the number of doses, or from words such as "for 14 days". Zero if the dosage has neither. @param {Fhir} dosage */
+function hoursOfStep(dosage) {
+  const repeat = dosage?.timing?.repeat;
+  const [count, frequency] = [repeat?.count, repeat?.frequency].map((it) =>
+    Number.isInteger(it) && it >= 1 && it <= HOURS_MAX ? it : undefined,
+  );
+  const period = inHours(decimal(repeat?.period), word(repeat?.periodUnit));
+  if (count && period) return Math.min(Math.trunc((count * period) / (frequency ?? 1)), HOURS_MAX);
+  const said = words(word(dosage?.text));
+  return sum(said.map((it, at) => (["for", "x"].includes(it) && inHours(decimal(said[at + 1]), said[at + 2])) || 0));
 }

@@ -1,9 +1,11 @@
-// Critical results that no newer value of the same test has followed.
+// Critical results that no newer, better value of the same test has followed.
 
+import { compareDecimals } from "./decimal.js";
 import { valuesText } from "./measurement.js";
 import { isValid } from "./series.js";
 import { LOINC } from "./tables.js";
-import { groupBy, joined } from "./values.js";
+import { converted } from "./units.js";
+import { compare, groupBy, joined } from "./values.js";
 import { day, isBefore, latestOf } from "./when.js";
 
 /** @import { Fact } from "./facts.js" */
@@ -14,11 +16,29 @@ import { day, isBefore, latestOf } from "./when.js";
 /** @param {History[]} all */
 export function criticalResults(all) {
   const latest = all.flatMap((series, place) => series.latest.map((fact) => ({ fact, place })));
-  return [...groupBy(latest, testOf).values()].flatMap((same) => {
+  /** @type {Map<string, Fact>} */
+  const lastCritical = new Map();
+  for (const [place, series] of all.entries())
+    for (const fact of [...series.latest, ...series.earlier].filter((it) => it.plain.critical)) {
+      const [test, kept] = [testOf({ fact, place }), lastCritical.get(testOf({ fact, place }))];
+      if (!kept || compare(kept.when, fact.when) < 0) lastCritical.set(test, fact);
+    }
+  return [...groupBy(latest, testOf)].flatMap(([test, same]) => {
+    // Laboratories differ in what they call critical.
+    const isCritical = (/** @type {Fact} */ it) => it.isCritical || isNoBetter(it, lastCritical.get(test));
     const facts = same.map((it) => it.fact);
     const last = latestOf(facts.filter((it) => it.plain.date && isValid(it)).map((it) => it.when));
-    return facts.filter((it) => it.isCritical && it.status !== "cancelled" && !isBefore(it.when, last)).map(alertOf);
+    return facts.filter((it) => isCritical(it) && it.status !== "cancelled" && !isBefore(it.when, last)).map(alertOf);
   });
+}
+
+/** @param {Fact} fact @param {Fact} [critical] */
+function isNoBetter({ plain: { quantity } }, critical) {
+  const { quantity: old, flag = "" } = critical?.plain ?? {};
+  const limit = quantity && old && converted(old, quantity.unit);
+  if (!quantity || !limit) return false;
+  const order = compareDecimals(quantity.value, limit.value);
+  return (flag.includes("high") && order >= 0) || (flag.includes("low") && order <= 0);
 }
 
 /** Hospitals name one test differently, so its LOINC code counts across series. A text does not follow a number. @param {{ fact: Fact, place: number }} result */

@@ -1,7 +1,7 @@
 // Entries such as "no known allergy", and what they deny.
 // A scope is `Everything`, `Category:…`, `Substance:…`, or `Nothing` for "no information".
 
-import { isNonDrug, substanceOf } from "./drugs.js";
+import { isListedSubstance, isNonDrug, substanceOf } from "./drugs.js";
 import { DENIAL_CODES, DENIAL_SCOPES, DENIAL_WORDS } from "./tables.js";
 import { texts, words } from "./values.js";
 
@@ -22,12 +22,11 @@ export function deniedScope({ codes, name, resource, topic }) {
   return topic === "Medication" ? "Everything" : "Nothing";
 }
 
-/** An allergy without a category may be of any, unless its name shows that it is not a drug. @param {string} scope @param {Fact} fact */
+/** An allergy without a category may be of any, unless its name shows whether it is a drug. @param {string} scope @param {Fact} fact */
 export function covers(scope, fact) {
   const [[kind, name], categories] = [scope.split(":"), texts(fact.resource, "category")];
   if (kind === "Substance") return words(fact.name).includes(name);
   if (kind !== "Category") return kind === "Everything";
-  return categories.length
-    ? categories.includes(name)
-    : name !== "medication" || !substanceOf(fact).names.every(isNonDrug);
+  if (categories.length) return categories.includes(name);
+  return name === "medication" ? !substanceOf(fact).names.every(isNonDrug) : !isListedSubstance(substanceOf(fact));
 }

@@ -2,7 +2,7 @@
 // A mark is one way in which the two can match: `code:…`, `word:…` or `class:…`.
 
 import { codesOf, conceptName, specificTokens } from "./concept.js";
-import { contentsOf } from "./names.js";
+import { contentsOf, targetName } from "./names.js";
 import { ATC, COMPOUND_ENDS, DRUGS, NAME_LETTERS_MIN, RXNORM, SNOMED, STEM_LETTERS_MIN } from "./tables.js";
 import { at, distinct, hasPhrase, words } from "./values.js";
 
@@ -85,7 +85,8 @@ export function substanceOf(fact) {
     const isBareCode = concept?.text === undefined && codes.length && codes.every((it) => /\d/.test(it.code));
     return [isBareCode ? "" : conceptName(concept), ...codes.map((it) => it.display ?? "")].filter(Boolean);
   });
-  const names = [...displays, ...named];
+  const suspects = at(fact.resource, "suspectEntity.instance").map((it) => targetName(fact.writer, it));
+  const names = [...displays, ...named, ...suspects];
   return { codes: all.flatMap(codesOf), names: names.length ? names : [fact.detail("text")] };
 }
 
@@ -120,12 +121,22 @@ export function substanceKey(name) {
   return (named.length && !name.startsWith("code ") ? distinct(named).sort() : words(name)).join(" ");
 }
 
+/** @param {string[]} name */
+const isInClass = (name) => CLASSES.some((it) => it.isNamed(name.map(singular)));
+/** @param {string} word */
+const isKnownWord = (word) => OTHERS.has(stem(word)) || isInClass([word]);
+
 /** Whether the table knows every substance in a name. Any other name may be a brand of anything. @param {string} name */
 export function isListed(name) {
-  const isInClass = (/** @type {string[]} */ some) => CLASSES.some((it) => it.isNamed(some.map(singular)));
-  const known = genericWords(name).map((it) => OTHERS.has(stem(it)) || isInClass([it]));
+  const known = genericWords(name).map(isKnownWord);
   return known.includes(true) ? !known.includes(false) : isInClass(letters(name));
 }
+
+/** The substances in a name that the table knows. Two insulins are different drugs. @param {string} name */
+export const ingredients = (name) =>
+  genericWords(name)
+    .filter((it) => isKnownWord(it) && it !== "insulin")
+    .map(stem);
 
 /** Whether the table says what it is, by a code or by one of its names. @param {Substance} substance */
 export const isListedSubstance = ({ codes, names }) => CLASSES.some((it) => codes.some(it.has)) || names.some(isListed);

@@ -89,8 +89,8 @@ export function unresolved(facts) {
 function lacking({ topic, type, writer, resource, plain, person }) {
   /** @type {[Sentence, string][]} */
   const found = [];
-  // A person who is contained in the resource was named on purpose.
-  if (person && !writer.resolve(person))
+  // A focus, or a person who is contained in the resource, was named on purpose.
+  if (person && !writer.resolve(person) && !items(resource.focus).includes(person))
     found.push([(w, it) => w.say("{0} has entries that name another patient. They are listed apart.", it), type]);
   if (topic === "Medication" && contentsOf(writer, resource).isIncomplete)
     found.push([(w, it) => w.say("{0} refers to a drug or an ingredient that is not in the chart.", it), type]);

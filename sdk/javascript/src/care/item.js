@@ -66,6 +66,8 @@ export class Item {
     this.isByPractitioner = sheet.author.role === "practitioner";
     this.address = addressOf(sheet, resource);
     this.local = `${sheet.id}/${type}/${id}`;
+    /** Its address among all records that were synchronised from one system. */
+    this.synchronised = sheet.feed && `${sheet.feed.name} ${type}/${id}`;
     this.id = type === "Patient" ? sheet.patient : isNative ? id : sheet.prefix + digest(this.address, 18);
     this.name = `${type}/${this.id}`;
     const named = fullUrl && target(fullUrl);
@@ -124,7 +126,7 @@ export class Item {
 
   /** @param {string} reference */
   #lead(reference) {
-    const { names, id, patient, owners } = this.sheet;
+    const { names, id, patient, owners, feed } = this.sheet;
     const exact = names.get(unversioned(reference));
     if (exact) return exact;
     const name = target(reference);
@@ -133,7 +135,8 @@ export class Item {
       !reference.includes("://") &&
       (names.get((this.#server ?? "") + name) ??
         names.get(`${id}/${name}`) ??
-        names.get(`urn:uuid:${name.split("/")[1]}`));
+        names.get(`urn:uuid:${name.split("/")[1]}`) ??
+        names.get(`${feed?.name} ${name}`));
     if (nearby) return nearby;
     // The ledger says whose record it is, even if no record has the Patient.
     const isSubject =

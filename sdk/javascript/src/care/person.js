@@ -3,7 +3,7 @@
 import { humanName } from "./names.js";
 import { haveDifferentNumbers } from "./owner.js";
 import { COMPARED_MAX, FILLED, POOLED } from "./tables.js";
-import { clean, compact, distinct, items, joined, sortedBy, sortedJson, string } from "./values.js";
+import { clean, compact, distinct, items, joined, sortedBy, sortedJson, string, texts, words } from "./values.js";
 
 /** @import { Item } from "./item.js" */
 /** @import { Finding } from "./model.js" */
@@ -58,7 +58,34 @@ export function personAlerts(registrations) {
       "gender",
     ),
     ...numbers(registrations),
+    ...names(registrations),
   ];
+}
+
+/** One differing part of a name is usually a marriage or a short form, unless the patient is a twin. @param {Fhir} one @param {Fhir} other */
+function mayBeTwo(one, other) {
+  const differ = (/** @type {string} */ path) => {
+    // Names in another script cannot be compared.
+    const [own, others] = [one, other].map((it) =>
+      texts(it, path)
+        .flatMap(words)
+        .filter((part) => /^\w+$/.test(part)),
+    );
+    return own.length > 0 && others.length > 0 && !own.some((it) => others.includes(it));
+  };
+  const orders = [one, other].map((it) => it.multipleBirthInteger).filter((it) => Number.isSafeInteger(it) && it >= 0);
+  const isTwin = orders.length > 0 || one.multipleBirthBoolean === true || other.multipleBirthBoolean === true;
+  const isMerged = one.link !== undefined || other.link !== undefined;
+  return !isMerged && (distinct(orders).length > 1 || (differ("name.given") && (isTwin || differ("name.family"))));
+}
+
+/** @param {Item[]} registrations @returns {Finding[]} */
+function names(registrations) {
+  const all = registrations.filter((it) => it.isByPractitioner).slice(0, COMPARED_MAX);
+  const differing = all.filter((one) => all.some((it) => mayBeTwo(one.value, it.value)));
+  const text = (/** @type {Wording} */ w) =>
+    w.say("The patient's registrations differ in name or birth order. Check that all records are of one person.");
+  return differing.length ? [{ kind: "identity", severity: "high", text, items: differing }] : [];
 }
 
 /** One issuer gives a person one number. A merge explains a second one. @param {Item[]} registrations @returns {Finding[]} */

@@ -9,7 +9,7 @@ import { separatePatients } from "./owner.js";
 import { byAuthority, combined } from "./person.js";
 import { gapsOfOrigin, originsOf } from "./sources.js";
 import { RECORD_BYTES_MAX } from "./tables.js";
-import { compare, ensure, sortedBy, sortedJson, target } from "./values.js";
+import { compare, ensure, groupBy, sortedBy, sortedJson, target } from "./values.js";
 import { moments } from "./when.js";
 
 /** @import { Document, Resource } from "./document.js" */
@@ -86,6 +86,10 @@ export class Store {
         if (!others.has(resource)) this.guarded(sheet, resource.type, () => all.push(new Item(sheet, resource)));
     // Within its record a resource also answers to `Type/id`, whatever its address is.
     for (const { sheet, local, address, name } of all) sheet.names.set(local, name).set(address, name);
+    // Synchronisation spreads a system's resources over records. An id that two of them share leads nowhere.
+    for (const [first, ...rest] of groupBy(all, (it) => it.sheet.prefix + it.synchronised).values())
+      if (first.synchronised && rest.every((it) => it.name === first.name))
+        first.sheet.names.set(first.synchronised, first.name);
     for (const item of all) this.guarded(item.sheet, item.type, () => this.#add(item));
     this.registrations = byAuthority(this.registrations);
     this.patient = combined(patient, this.registrations);

@@ -3,14 +3,25 @@
 import { codesOf, conceptName } from "./concept.js";
 import { targetName } from "./names.js";
 import { haveCommonNumber, haveDifferentNumbers } from "./owner.js";
-import { ABOUT, FAMILY_CODES, FAMILY_ICD, LOINC, OTHER_PEOPLE, OWN, REACTIONS, SEVERE, SNOMED } from "./tables.js";
+import {
+  ABOUT,
+  FAMILY_CODES,
+  FAMILY_ICD,
+  LOINC,
+  OTHER_PEOPLE,
+  OWN,
+  REACTIONS,
+  REPORTED,
+  SEVERE,
+  SNOMED,
+} from "./tables.js";
 import { at, hasPhrase, items, target, texts, word, words } from "./values.js";
 
 /** @import { Code, Fhir } from "./types.js" */
 /** @import { Writer } from "./writer.js" */
 
 const OF_RELATIVE =
-  /^((no )?family history|family hx|(fhx?|familienanamnese) \S+|(mother|father|sister|brother) allergic)( |$)/;
+  /^((no )?family history|family hx|(fhx?|familienanamnese) \S+|(mother|father|sister|brother) (allergic|has|had))( |$)/;
 
 /** @param {string} text */
 export const namesReaction = (text) => hasPhrase(text, REACTIONS) || hasPhrase(text, SEVERE);
@@ -19,6 +30,7 @@ export const namesReaction = (text) => hasPhrase(text, REACTIONS) || hasPhrase(t
 export const isFamilyHistory = (name) =>
   OF_RELATIVE.test(words(name).join(" ")) &&
   !hasPhrase(name, OWN) &&
+  !hasPhrase(name, REPORTED) &&
   !name
     .split(/[,;.\n]/)
     .slice(1)
@@ -54,11 +66,9 @@ export function personCalled(writer, person) {
 /** @param {Writer} writer @param {Fhir} subject @param {Fhir} resource */
 function isOther(writer, subject, resource) {
   const [{ patient }, address] = [writer.store, word(subject?.reference)];
+  if (subject?.identifier && haveDifferentNumbers({ identifier: subject.identifier }, patient)) return true;
   if (address === `Patient/${patient.id}`) return false;
-  if (!address)
-    return (
-      haveDifferentNumbers({ identifier: subject?.identifier }, patient) || namesOther(word(subject?.display), patient)
-    );
+  if (!address) return namesOther(word(subject?.display), patient);
   const outer = ABOUT.flatMap((it) => texts(writer.container, `${it}.reference`));
   // A container without a subject gives no reason to doubt what it contains.
   if (!address.startsWith("#"))

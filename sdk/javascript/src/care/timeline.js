@@ -78,7 +78,8 @@ export function endedBefore(ended, open) {
   // FHIR does not say when an order was stopped, only that it was not after its last change.
   const isDated = ended.type === "MedicationStatement" || ended.status === "completed";
   const end = isDated ? stopped(ended) : latestOf(ended.items.map((it) => whenOf(word(it.value.meta?.lastUpdated))));
-  return !!end && !!confirmed(open) && !isBefore(confirmed(open), end);
+  const taken = confirmed(open);
+  return !!taken && ((!!end && !isBefore(taken, end)) || (courseEnd(ended) ?? Infinity) < taken[0]);
 }
 
 /** `but stopped at HospitalAMSP on 2026-03-01 (Bleeding)`. It names the stopped drug if `open` calls it something else. @param {Fact} stop @param {Fact} open @param {Wording} w */

@@ -1,17 +1,17 @@
 // Warnings against orders. This is not a drug database, so the absence of a warning proves nothing.
 
 import { invalid } from "../error.js";
-import { Allergens } from "./allergens.js";
+import { Allergens, isMentioned } from "./allergens.js";
 import { conceptName } from "./concept.js";
 import { deniedScope } from "./denials.js";
-import { isKnown, isListedSubstance, substanceOf } from "./drugs.js";
+import { ingredients, isKnown, isListedSubstance, substanceOf } from "./drugs.js";
 import { Fact } from "./facts.js";
 import { unresolved } from "./gaps.js";
 import { contentsOf } from "./names.js";
 import { forbids, Services } from "./services.js";
 import { DRUG_TYPES, DUPLICATES_MAX, TEST_TYPES } from "./tables.js";
 import { isOrder, timelineKeys, timelinesOf } from "./timeline.js";
-import { target, word } from "./values.js";
+import { target, word, words } from "./values.js";
 import { whenOf } from "./when.js";
 import { PLAIN } from "./wording.js";
 import { Writer } from "./writer.js";
@@ -64,13 +64,21 @@ export function check(model, resource) {
 /** @param {Model} model @param {Fact} order */
 const checkService = ({ facts, store, wording: w }, order) => ({
   findings: new Services(facts).against(order, store.now),
-  caveats: [!order.codes.length && w.say("The order has no code, so it was not compared with recent tests.")],
+  caveats: [
+    facts.some((it) => it.type === "Flag" && it.mayApply && words(it.name).includes(words(order.name)[0])) &&
+      w.say("The order is named in a flag. Read it before ordering."),
+    !order.codes.length && w.say("The order has no code, so it was not compared with recent tests."),
+  ],
 });
 
 /** @param {Model} model @param {Fact} drug */
 function checkDrug({ facts, wording: w }, drug) {
   const [allergens, substance] = [Allergens.current(facts), substanceOf(drug)];
+  const against = allergens.against(drug);
   const caveats = [
+    !against.length &&
+      isMentioned(substance, facts) &&
+      w.say("The drug is named in a flag, or in the text of an allergy. Read it before ordering."),
     Allergens.ended(facts).against(drug).length > 0 &&
       w.say("The drug matches an allergy that is marked inactive or resolved. Check that it no longer applies."),
     !isKnown(substance) && w.say("The order has no drug name, so only its code was compared."),
@@ -87,16 +95,17 @@ function checkDrug({ facts, wording: w }, drug) {
         allergens.unlisted,
       ),
   ];
-  return { findings: [...allergens.against(drug), ...(forbids(drug) ? [] : duplicates(facts, drug))], caveats };
+  return { findings: [...against, ...(forbids(drug) ? [] : duplicates(facts, drug))], caveats };
 }
 
 /** @param {Fact} fact */
 const isTaken = (fact) => isOrder(fact) && fact.mayApply && !forbids(fact) && !deniedScope(fact);
 
-/** The open entries in the drug's timeline, apart from the order that it replaces. @param {Fact[]} facts @param {Fact} drug @returns {Finding[]} */
+/** The open entries in the timelines of the drug and its ingredients, apart from the order that it replaces. @param {Fact[]} facts @param {Fact} drug @returns {Finding[]} */
 function duplicates(facts, drug) {
-  const [own, prior] = [new Set(timelineKeys(drug)), target(word(drug.resource.priorPrescription?.reference))];
-  const same = timelinesOf(facts).filter((said) => said.flatMap(timelineKeys).some((it) => own.has(it)));
+  const keys = (/** @type {Fact} */ it) => [...timelineKeys(it), ...ingredients(it.name)];
+  const [own, prior] = [new Set(keys(drug)), target(word(drug.resource.priorPrescription?.reference))];
+  const same = timelinesOf(facts).filter((said) => said.flatMap(keys).some((it) => own.has(it)));
   const others = same.flat().filter((fact) => isTaken(fact) && fact.items.some((it) => it.name !== prior));
   return others.slice(0, DUPLICATES_MAX).map((other) => {
     const text = (/** @type {Wording} */ w) => {

@@ -1,4 +1,4 @@
-//! What a drug is checked against: allergies, allergies on the problem list, and orders not to give a drug.
+//! What a drug is checked against: allergies, reactions that are recorded elsewhere, and orders not to give a drug.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,8 +8,8 @@ use super::alert::{Alert, Kind, Severity};
 use super::conflicts::is_denial;
 use super::drugs::{Mark, allergen_marks, drug_marks, has_phrase, is_listed, is_non_drug};
 use super::entry::{Entry, Source};
-use super::names::Contents;
-use super::reactions::{is_reaction, is_severe};
+use super::names::{Contents, of_target};
+use super::reactions::{is_reaction, is_severe, is_stopped_for_reaction, untolerated};
 use super::status::{ENTERED_IN_ERROR, FORBIDDEN, Phase};
 use super::text::{Code, codes, concept_name, joined};
 use super::topic::Topic;
@@ -41,7 +41,7 @@ pub(super) struct Substance {
 
 impl<'e, 'a> Allergens<'e, 'a> {
     pub(super) fn of(all: &'e [Entry<'a>]) -> Self {
-        Self::among(all.iter().filter(|it| it.status.may_apply() || is_past_severe_reaction(it)))
+        Self::among(all.iter().filter(|it| it.status.may_apply() || is_past_reaction(it)))
     }
 
     /// Inactive and resolved allergies. Converted documents give these statuses to allergies that still apply.
@@ -71,7 +71,8 @@ impl<'e, 'a> Allergens<'e, 'a> {
                     texts(entry.resource, "reaction.description").into_iter().map(str::to_owned),
                 );
             }
-            for mark in allergen_marks(&substance.codes, &substance.names) {
+            let names = Vec::from_iter(substance.names.iter().map(|it| untolerated(it)));
+            for mark in allergen_marks(&substance.codes, &names) {
                 by_mark.entry(mark).or_default().push(place);
             }
         }
@@ -104,10 +105,24 @@ impl Substance {
             ..Self::default()
         };
         contents.concepts.iter().copied().chain(others).for_each(|it| substance.add(it));
+        let suspects = at(entry.resource, "suspectEntity.instance");
+        substance.names.extend(suspects.into_iter().map(|it| of_target(&entry.writer, it)));
         if substance.names.is_empty() {
             substance.names.push(entry.detail("text"));
         }
         substance
+    }
+
+    /// Whether an allergy's note or narrative, or a flag, names it. Such a text may warn of it or clear it.
+    pub(super) fn is_mentioned(&self, entries: &[Entry<'_>]) -> bool {
+        let said = |it: &Entry<'_>| match it.topic {
+            Topic::Allergy => vec![it.detail("note"), it.writer.text(&it.resource["text"])],
+            Topic::Flag => vec![it.name.clone()],
+            _ => Vec::new(),
+        };
+        let texts =
+            Vec::from_iter(entries.iter().filter(|it| it.status.may_apply()).flat_map(said));
+        !allergen_marks(&[], &texts).is_disjoint(&drug_marks(&self.codes, &self.names))
     }
 
     /// Whether more than its code can be compared.
@@ -151,14 +166,22 @@ fn has_ended(entry: &Entry<'_>) -> bool {
 }
 
 /// The episode resolves, and the allergy that caused it stays.
-fn is_past_severe_reaction(entry: &Entry<'_>) -> bool {
-    entry.topic == Topic::Problem && has_ended(entry) && is_severe(entry)
+fn is_past_reaction(entry: &Entry<'_>) -> bool {
+    has_ended(entry)
+        && ((entry.topic == Topic::Problem && is_severe(entry)) || is_stopped_for_reaction(entry))
 }
 
 fn speaks_against_drugs(entry: &Entry<'_>) -> bool {
     match entry.topic {
         Topic::Allergy => !is_denial(entry),
-        Topic::Medication => entry.status.text.starts_with(FORBIDDEN),
+        Topic::Medication => {
+            entry.status.text.starts_with(FORBIDDEN) || is_stopped_for_reaction(entry)
+        }
+        Topic::Other => {
+            entry.kind == "AdverseEvent"
+                && entry.resource.get("suspectEntity").is_some()
+                && entry.resource["actuality"] != "potential"
+        }
         Topic::Problem | Topic::Flag => is_reaction(entry) && !is_denial(entry),
         _ => false,
     }
@@ -171,6 +194,9 @@ fn alert<'a>(drug: &Entry<'a>, against: &Entry<'a>) -> Alert<'a> {
     let note =
         if Substance::of(against).needs_notes() { against.detail("note") } else { String::new() };
     let (kind, remarks) = match against.topic {
+        _ if is_stopped_for_reaction(against) => {
+            (Kind::Allergy, joined([ended, against.detail("status reason")], "; "))
+        }
         Topic::Medication => (Kind::Prohibition, against.status.text.clone()),
         _ => (
             Kind::Allergy,

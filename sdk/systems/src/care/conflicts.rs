@@ -8,6 +8,7 @@ mod retractions;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::alert::{Alert, Kind, Severity};
+use super::course;
 use super::drugs::{substance_key, words};
 use super::entry::{Entry, Source};
 use super::measurement::Measurement;
@@ -16,7 +17,7 @@ use super::status::Phase;
 use super::text::joined;
 use super::timeline::confirmed;
 use super::topic::Topic;
-use super::when::{When, day};
+use super::when::{When, day, day_of};
 use crate::resource::word;
 pub(super) use critical::critical_results;
 pub(super) use denials::{denials, is_denial};
@@ -151,5 +152,6 @@ fn date_if_ended(entry: &Entry<'_>) -> String {
     if entry.topic != Topic::Medication || entry.status.may_apply() || date.is_empty() {
         return String::new();
     }
-    format!("(entry dated {})", day(date))
+    let until = course::end(entry).map(|it| format!(", running until {}", day_of(it)));
+    format!("(entry dated {}{})", day(date), until.unwrap_or_default())
 }

@@ -14,19 +14,32 @@ use crate::resource::{REOPENED_ID, items, word};
 /// The statuses of a result, in the order in which they follow.
 const STAGES: [&str; 7] =
     ["registered", "partial", "preliminary", "final", "appended", "amended", "corrected"];
+const CORRECTED: [&str; 2] = ["amended", "corrected"];
 
 pub(super) fn apply(entries: &mut [Entry<'_>]) {
+    replace_versions(entries, true);
+    // A correction may correct the time as well.
+    replace_versions(entries, false);
+}
+
+fn replace_versions(entries: &mut [Entry<'_>], is_by_time: bool) {
     let mut versions = BTreeMap::<String, BTreeSet<usize>>::new();
     let is_result = |it: &Entry<'_>| matches!(it.topic, Topic::Result | Topic::VitalSign);
     for (place, entry) in entries.iter().enumerate().filter(|(_, it)| is_result(it)) {
-        for key in keys(entry) {
+        for key in keys(entry, is_by_time) {
             versions.entry(key).or_default().insert(place);
         }
     }
-    for places in versions.into_values().filter(|it| it.len() > 1) {
+    // Serial samples can share an order number, so only a pair counts across times.
+    let counts = |it: &BTreeSet<usize>| it.len() == 2 || (is_by_time && it.len() > 2);
+    for places in versions.into_values().filter(counts) {
         let places = Vec::from_iter(places.into_iter().filter(|it| !entries[*it].is_replaced));
         let places = ordered(entries, &places);
         let Some((&newest, older)) = places.split_first() else { continue };
+        let is_correction = |place: usize| CORRECTED.contains(&&*entries[place].status.text);
+        if !is_by_time && (!is_correction(newest) || older.iter().any(|it| is_correction(*it))) {
+            continue;
+        }
         for &place in older {
             let replaced = format!(
                 "replaces {}",
@@ -39,7 +52,7 @@ pub(super) fn apply(entries: &mut [Entry<'_>]) {
 }
 
 /// Equal for the versions of one result. An accession number is shared by all tests of a specimen.
-fn keys(entry: &Entry<'_>) -> Vec<String> {
+fn keys(entry: &Entry<'_>, is_by_time: bool) -> Vec<String> {
     let own = entry.sources.iter().filter(|it| is_reopened(entry) || !it.is_contained);
     let reopened = own
         .filter(|it| items(&it.item.value["contained"]).iter().any(|it| it["id"] == REOPENED_ID))
@@ -50,7 +63,10 @@ fn keys(entry: &Entry<'_>) -> Vec<String> {
         items(&entry.resource["identifier"]).iter().filter(|_| stage(entry).is_some());
     let identifiers = identifiers.filter_map(|it| it["system"].as_str().zip(it["value"].as_str()));
     reopened
-        .chain(identifiers.map(|it| format!("{:?}", (it, &test, &context, entry.date))))
+        .chain(
+            identifiers
+                .map(|it| format!("{:?}", (it, &test, &context, is_by_time.then_some(entry.date)))),
+        )
         .collect()
 }
 

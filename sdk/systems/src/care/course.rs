@@ -3,6 +3,7 @@
 use serde_json::Value;
 
 use super::decimal::Decimal;
+use super::drugs::words;
 use super::entry::Entry;
 use super::when::When;
 use crate::resource::{at, texts, word};
@@ -49,11 +50,28 @@ pub(super) fn end(entry: &Entry<'_>) -> Option<i64> {
     end
 }
 
-/// When the first supply and all refills are used up.
+/// When the doses, the days in the instruction's text, or the supply with all refills are used up. The latest counts.
 pub(super) fn end_of_supply(entry: &Entry<'_>) -> Option<i64> {
     let supply = &entry.resource["dispenseRequest"];
     let fills = 1 + supply["numberOfRepeatsAllowed"].as_i64().unwrap_or_default().clamp(0, 99);
-    Some(start(entry)?.start + hours(&supply["expectedSupplyDuration"])? * fills * HOUR_S)
+    let supplied = hours(&supply["expectedSupplyDuration"]).map_or(0, |it| it * fills);
+    let lasts = supplied.max(dosages(entry.resource).into_iter().map(hours_of_step).sum());
+    Some(start(entry).filter(|_| lasts > 0)?.start + lasts * HOUR_S)
+}
+
+/// From the number of doses, or from words such as "for 14 days". Zero if the dosage has neither.
+fn hours_of_step(dosage: &Value) -> i64 {
+    let repeat = &dosage["timing"]["repeat"];
+    let number = |field: &str| repeat[field].as_i64().filter(|it| (1..=HOURS_MAX).contains(it));
+    let period =
+        Decimal::of(&repeat["period"]).and_then(|it| in_hours(&it, word(repeat, "periodUnit")));
+    let counted = number("count")
+        .zip(period)
+        .map(|(count, period)| (count * period / number("frequency").unwrap_or(1)).min(HOURS_MAX));
+    let said = Vec::from_iter(words(word(dosage, "text")));
+    let spans = said.windows(3).filter(|it| it[0] == "for" || it[0] == "x");
+    counted
+        .unwrap_or_else(|| spans.filter_map(|it| in_hours(&Decimal::parse(&it[1])?, &it[2])).sum())
 }
 
 /// Of a number of some unit of time, rounded down.

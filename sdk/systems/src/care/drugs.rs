@@ -119,13 +119,25 @@ pub(super) fn substance_key(name: &str) -> String {
 
 /// Whether the table knows every substance in a name. Any other name may be a brand of anything.
 pub(super) fn is_listed(name: &str) -> bool {
+    let all = generic_words(name);
+    let is_class_name = || !all.iter().any(is_known) && is_in_class(&letters(name));
+    (!all.is_empty() && all.iter().all(is_known)) || is_class_name()
+}
+
+/// The substances in a name that the table knows. Two insulins are different drugs.
+pub(super) fn ingredients(name: &str) -> BTreeSet<String> {
+    let known = generic_words(name).into_iter().filter(|it| is_known(it) && it != "insulin");
+    known.map(|it| stem(&it).to_owned()).collect()
+}
+
+fn is_known(word: &String) -> bool {
     static OTHERS: LazyLock<BTreeSet<&str>> =
         LazyLock::new(|| TABLE.others.0.iter().map(|it| stem(it)).collect());
-    let all = generic_words(name);
-    let in_class = |name: &[String]| TABLE.classes.iter().any(|it| it.is_named(name));
-    let is_known = |it: &String| OTHERS.contains(stem(it)) || in_class(std::slice::from_ref(it));
-    let is_class_name = || !all.iter().any(is_known) && in_class(&letters(name));
-    (!all.is_empty() && all.iter().all(is_known)) || is_class_name()
+    OTHERS.contains(stem(word)) || is_in_class(std::slice::from_ref(word))
+}
+
+fn is_in_class(name: &[String]) -> bool {
+    TABLE.classes.iter().any(|it| it.is_named(name))
 }
 
 /// The words that name substances.

@@ -54,9 +54,10 @@ fn lacking<'a>(entry: &Entry<'a>) -> Vec<(String, &'a str)> {
         ["result", "hasMember"].iter().flat_map(|it| at(entry.resource, it)).any(leads_nowhere);
     let lacks_content =
         !entry.attachments.is_empty() && entry.attachments.iter().all(|it| it.absent);
-    // A person who is contained in the resource was named on purpose.
+    // A focus, or a person who is contained in the resource, was named on purpose.
+    let is_stray = |it: &Value| leads_nowhere(it) && !items(&entry.resource["focus"]).contains(it);
     let has_other_subject = entry.topic == Topic::OtherPerson
-        && other_person(&entry.writer, entry.resource).is_some_and(leads_nowhere);
+        && other_person(&entry.writer, entry.resource).is_some_and(is_stray);
     let own = [
         (
             has_other_subject,

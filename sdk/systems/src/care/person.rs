@@ -7,10 +7,11 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::alert::{Alert, Kind, Severity};
+use super::drugs::words;
 use super::entry::Source;
 use super::text::{Writer, clean, human_name, joined};
 use crate::chart::{Chart, Item};
-use crate::resource::{items, word};
+use crate::resource::{items, texts, word};
 
 /// The most registrations whose record numbers are compared.
 const COMPARED_MAX: usize = 50;
@@ -69,7 +70,7 @@ impl<'a> Person<'a> {
         let born = self.difference("date of birth", |it| &it.birth_date);
         let gender =
             self.difference("gender", |it| if it.gender == "unknown" { "" } else { &it.gender });
-        [self.death(), born, gender, self.numbers()].into_iter().flatten().collect()
+        [self.death(), born, gender, self.numbers(), self.names()].into_iter().flatten().collect()
     }
 
     fn death(&self) -> Option<Alert<'a>> {
@@ -127,6 +128,16 @@ impl<'a> Person<'a> {
         (!differing.is_empty()).then(|| Alert::new(Kind::Identity, Severity::High, text, items))
     }
 
+    fn names(&self) -> Option<Alert<'a>> {
+        let all = self.registrations.iter().map(|it| it.source.item);
+        let all = Vec::from_iter(all.filter(|it| it.is_by_practitioner()).take(COMPARED_MAX));
+        let differs = |one: &&Item| all.iter().any(|it| may_be_two(&one.value, &it.value));
+        let differing = Vec::from_iter(all.iter().copied().filter(differs));
+        let text = "The patient's registrations differ in name or birth order. Check that all records are of one person.";
+        (!differing.is_empty())
+            .then(|| Alert::new(Kind::Identity, Severity::High, text.to_owned(), differing))
+    }
+
     /// Two registrations that differ in this may be of two people. `1960` and `1960-02-03` do not differ.
     fn difference(&self, label: &str, field: impl Fn(&Demographics) -> &str) -> Option<Alert<'a>> {
         let given =
@@ -145,6 +156,25 @@ impl<'a> Person<'a> {
             Alert::new(Kind::Identity, Severity::High, text, given.iter().map(|it| it.source.item))
         })
     }
+}
+
+/// One differing part of a name is usually a marriage or a short form, unless the patient is a twin.
+fn may_be_two(one: &Value, other: &Value) -> bool {
+    let differ = |path: &str| {
+        // Names in another script cannot be compared.
+        let [own, others] = [one, other].map(|it| {
+            BTreeSet::from_iter(
+                texts(it, path).into_iter().flat_map(words).filter(|it| it.is_ascii()),
+            )
+        });
+        !own.is_empty() && !others.is_empty() && own.is_disjoint(&others)
+    };
+    let orders = [one, other].map(|it| it["multipleBirthInteger"].as_u64());
+    let is_twin =
+        orders != [None, None] || [one, other].iter().any(|it| it["multipleBirthBoolean"] == true);
+    let is_merged = one.get("link").is_some() || other.get("link").is_some();
+    let orders_differ = matches!(orders, [Some(one), Some(other)] if one != other);
+    !is_merged && (orders_differ || (differ("name.given") && (is_twin || differ("name.family"))))
 }
 
 impl Registration<'_> {

@@ -1,11 +1,21 @@
-//! Which problems and flags describe the patient's own reaction to a substance.
+//! Which entries, other than allergies, describe the patient's own reaction to a substance.
 
-use super::drugs::{has_phrase, words};
+use super::drugs::{has_phrase, ingredients, words};
 use super::entry::Entry;
+use super::topic::Topic;
 
 const REACTIONS: &str = "allergy,allergies,allergie,allergic to,allergic reaction,adverse reaction,hypersensitivity,intolerance";
 const SEVERE: &str = "anaphylaxis,anaphylactic,anaphylactoid,anaphylaxie,angioedema,stevens johnson,epidermal necrolysis,\
     induced thrombocytopenia";
+/// These are reactions if the name also gives a known drug as their cause.
+const HARMS: &str = "dress,agranulocytosis,neutropenia,rhabdomyolysis,myopathy,rash,eruption,urticaria,hives,hepatitis,\
+    liver injury,pancreatitis,bronchospasm,torsades,malignant hyperthermia,neuroleptic malignant";
+const CAUSES: &str = "due to,induced,caused by,secondary to";
+/// A clause that begins like this says that there is no reaction.
+const TOLERATED: &str =
+    "tolerates,not allergic to,no allergy to,no known allergy to,no history of allergy to";
+/// "Mother has noticed a rash" is about the patient.
+const REPORTED: &str = "noticed,observed,reported,said,seen,told";
 /// A family history with one of these words may be about the patient too.
 const OWN: &str = "personal,patient,pt,own,self,also";
 /// ICD-10's "allergy status to drugs".
@@ -16,8 +26,31 @@ pub(super) fn is_reaction(entry: &Entry<'_>) -> bool {
         .codes
         .iter()
         .any(|it| it.system.contains("icd-10") && it.code.starts_with(ALLERGY_STATUS));
-    let is_named = has_phrase(&entry.name, REACTIONS) || is_severe(entry);
-    is_coded || (is_named && !is_family_history(&entry.name))
+    let name = &entry.name;
+    let is_harm =
+        has_phrase(name, HARMS) && has_phrase(name, CAUSES) && !ingredients(name).is_empty();
+    is_coded || ((names_reaction(name) || is_harm) && !is_family_history(name))
+}
+
+/// Whether a drug is no longer taken because of a reaction to it.
+pub(super) fn is_stopped_for_reaction(entry: &Entry<'_>) -> bool {
+    entry.topic == Topic::Medication
+        && !entry.status.may_apply()
+        && names_reaction(&untolerated(&entry.detail("status reason")))
+}
+
+/// A text without clauses such as "tolerates cefalexin".
+pub(super) fn untolerated(text: &str) -> String {
+    let is_tolerated = |clause: &&str| {
+        let said = Vec::from_iter(words(clause)).join(" ");
+        TOLERATED.split(',').any(|it| said.starts_with(&format!("{it} ")))
+            && !has_phrase(clause, "but,except")
+    };
+    Vec::from_iter(text.split(['(', ')', ',', ';', '.']).filter(|it| !is_tolerated(it))).join(",")
+}
+
+fn names_reaction(text: &str) -> bool {
+    has_phrase(text, REACTIONS) || has_phrase(text, SEVERE)
 }
 
 pub(super) fn is_severe(entry: &Entry<'_>) -> bool {
@@ -32,10 +65,11 @@ pub(super) fn is_family_history(name: &str) -> bool {
         ["family", "history" | "hx", ..]
             | ["no", "family", "history", ..]
             | ["fh" | "fhx" | "familienanamnese", _, ..]
-            | ["mother" | "father" | "sister" | "brother", "allergic", ..]
+            | ["mother" | "father" | "sister" | "brother", "allergic" | "has" | "had", ..]
     );
     let mut later = name.split([',', ';', '.', '\n']).skip(1);
     is_of_relative
         && !has_phrase(name, OWN)
-        && !later.any(|it| has_phrase(it, REACTIONS) || has_phrase(it, SEVERE))
+        && !has_phrase(name, REPORTED)
+        && !later.any(names_reaction)
 }

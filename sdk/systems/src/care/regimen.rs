@@ -143,7 +143,7 @@ fn amounts(entry: &Entry<'_>, dosage: &Value, sig: &Sig) -> (String, String) {
 
 fn coded_rate(entry: &Entry<'_>, repeat: &Value) -> String {
     let daily = texts(repeat, "when").len().max(texts(repeat, "timeOfDay").len());
-    let times = repeat["frequency"].as_i64().unwrap_or(daily.max(1) as i64);
+    let times = repeat["frequency"].as_i64().unwrap_or_else(|| daily.max(1) as i64);
     let hours = match Decimal::of(&repeat["period"]) {
         Some(period) => in_hours(&period, word(repeat, "periodUnit")),
         None => (daily > 0).then_some(24),

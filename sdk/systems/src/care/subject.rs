@@ -55,9 +55,11 @@ fn is_other(writer: &Writer<'_>, subject: &Value, resource: &Value) -> bool {
     let own = format!("Patient/{}", writer.chart.patient);
     let patient = writer.follow(&own).unwrap_or(&Value::Null);
     let (address, outer) = (word(subject, "reference"), about(writer.container));
+    if have_different_numbers(&json!({"identifier": subject["identifier"]}), patient) {
+        return true;
+    }
     if address.is_empty() {
-        let numbered = json!({"identifier": subject["identifier"]});
-        return have_different_numbers(&numbered, patient) || names_other(subject, patient);
+        return names_other(subject, patient);
     }
     if !address.starts_with('#') {
         // A container without a subject gives no reason to doubt what it contains.

@@ -84,7 +84,10 @@ pub(super) fn ended_before(ended: &Entry<'_>, open: &Entry<'_>) -> bool {
     // FHIR does not say when an order was stopped, only that it was not after its last change.
     let is_dated = ended.kind == "MedicationStatement" || ended.status.text == "completed";
     let end = if is_dated { stopped(ended) } else { changed() };
-    end.zip(confirmed(open)).is_some_and(|(end, open)| !open.is_before(&end))
+    confirmed(open).is_some_and(|open| {
+        end.is_some_and(|end| !open.is_before(&end))
+            || course::end(ended).is_some_and(|end| end < open.start)
+    })
 }
 
 /// The latest time at which an entry was true, as far as it says.

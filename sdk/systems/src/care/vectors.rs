@@ -96,7 +96,9 @@ fn chart(vector: &Value) -> Chart {
 
 fn content(record: &Value) -> String {
     let content = record["content"].to_string();
-    record["feed"]["name"].as_str().map_or(content.clone(), |it| Sheet::marked(&content, it))
+    record["feed"]["name"]
+        .as_str()
+        .map_or_else(|| content.clone(), |it| Sheet::marked(&content, it))
 }
 
 /// The vector with its expected parts as the model gives them.

@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use super::alert::{Alert, Kind, Severity};
 use super::allergens::{Allergens, Substance};
 use super::conflicts::is_denial;
+use super::drugs::{ingredients, words};
 use super::entry::{Entry, Source};
 use super::names::Contents;
 use super::prohibitions::Prohibitions;
@@ -18,7 +19,8 @@ use super::{gaps, merging, timeline};
 use crate::chart::{Chart, Item};
 use crate::resource::{target, word};
 
-const DRUG_TYPES: [&str; 6] = [
+const DRUG_TYPES: [&str; 7] = [
+    "AdverseEvent",
     "AllergyIntolerance",
     "Condition",
     "Flag",
@@ -94,11 +96,19 @@ fn check_service<'a>(
 ) -> (Vec<Alert<'a>>, Vec<String>) {
     let repeated = Done::of(entries).against(order, now);
     let forbidden = Prohibitions::of(entries).against(order);
-    let caveat = order
-        .codes
-        .is_empty()
-        .then(|| "The order has no code, so it was not compared with recent tests.".to_owned());
-    (forbidden.into_iter().chain(repeated).collect(), Vec::from_iter(caveat))
+    let first_word = words(&order.name).next().unwrap_or_default();
+    let is_flagged = entries.iter().any(|it| {
+        it.kind == "Flag" && it.status.may_apply() && words(&it.name).any(|it| it == first_word)
+    });
+    let caveats = [
+        is_flagged.then_some("The order is named in a flag. Read it before ordering."),
+        order
+            .codes
+            .is_empty()
+            .then_some("The order has no code, so it was not compared with recent tests."),
+    ];
+    let caveats = caveats.into_iter().flatten().map(str::to_owned);
+    (forbidden.into_iter().chain(repeated).collect(), caveats.collect())
 }
 
 fn check_drug<'a>(drug: &Entry<'a>, entries: &[Entry<'a>]) -> (Vec<Alert<'a>>, Vec<String>) {
@@ -107,7 +117,10 @@ fn check_drug<'a>(drug: &Entry<'a>, entries: &[Entry<'a>]) -> (Vec<Alert<'a>>, V
     let (substance, taken) =
         (Substance::of(drug), Vec::from_iter(entries.iter().filter(|it| is_taken(it))));
     let could_match = allergens.has_drugs || !taken.is_empty();
+    let against = allergens.against(drug);
     let caveats = [
+        (against.is_empty() && substance.is_mentioned(entries))
+            .then(|| "The drug is named in a flag, or in the text of an allergy. Read it before ordering.".to_owned()),
         has_ended_match.then(|| "The drug matches an allergy that is marked inactive or resolved. Check that it no longer applies.".to_owned()),
         (!substance.is_known())
             .then(|| "The order has no drug name, so only its code was compared.".to_owned()),
@@ -130,15 +143,15 @@ fn check_drug<'a>(drug: &Entry<'a>, entries: &[Entry<'a>]) -> (Vec<Alert<'a>>, V
             )
         }),
     ];
-    let warnings = allergens.against(drug).into_iter().chain(duplicates(drug, entries));
+    let warnings = against.into_iter().chain(duplicates(drug, entries));
     (warnings.collect(), caveats.into_iter().flatten().collect())
 }
 
-/// The open entries in the drug's timeline, apart from the order that it replaces.
+/// The open entries in the timelines of the drug and its ingredients, apart from the order that it replaces.
 fn duplicates<'a>(drug: &Entry<'a>, entries: &[Entry<'a>]) -> Vec<Alert<'a>> {
-    let own = BTreeSet::from_iter(timeline::keys(drug));
-    let is_same =
-        |place: &usize| timeline::keys(&entries[*place]).iter().any(|it| own.contains(it));
+    let keys = |it: &Entry<'_>| timeline::keys(it).into_iter().chain(ingredients(&it.name));
+    let own = BTreeSet::from_iter(keys(drug));
+    let is_same = |place: &usize| keys(&entries[*place]).any(|it| own.contains(&it));
     let places = timeline::timelines(entries).into_iter().filter(|it| it.iter().any(is_same));
     let prior = target(word(&drug.resource["priorPrescription"], "reference"));
     let others = places.flatten().map(|it| &entries[it]).filter(|it| {

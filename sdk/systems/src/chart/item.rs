@@ -104,6 +104,7 @@ pub(super) fn item(
                 format!("{}{name}", server.unwrap_or_default()),
                 format!("{}/{name}", sheet.record.id),
                 format!("urn:uuid:{id}"),
+                format!("{} {name}", sheet.system().unwrap_or_default()),
             ]
         });
         // The ledger says whose a record is, also where its Patient is in none.

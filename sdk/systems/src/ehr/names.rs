@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use carecord_sdk::fhir::charts::have_different_numbers;
 use serde_json::Value;
 
 use crate::care::words;
@@ -25,6 +26,18 @@ pub(super) fn have_different_given_names<'a>(patients: impl Iterator<Item = &'a 
         patients.map(|it| BTreeSet::from_iter(items(&it["name"]).iter().filter_map(first_given)));
     let all = Vec::from_iter(all.filter(|it| !it.is_empty()));
     all.iter().any(|one| all.iter().any(|other| one.is_disjoint(other)))
+}
+
+/// Whether two versions of a Patient differ in two of these: record number, date of birth and given name.
+/// A correction changes one of them.
+pub(crate) fn is_somebody_else(old: &Value, new: &Value) -> bool {
+    let [one, other] = [old, new].map(|it| word(it, "birthDate"));
+    let differences = [
+        have_different_numbers(old, new),
+        !one.starts_with(other) && !other.starts_with(one),
+        have_different_given_names([old, new].into_iter()),
+    ];
+    differences.into_iter().filter(|it| *it).count() > 1
 }
 
 /// Whether a whole name has the first given name and a family name of one of the Patient's names. None if it has no name.

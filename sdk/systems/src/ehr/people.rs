@@ -66,6 +66,9 @@ impl Files {
                     false => newest,
                 });
             let mut patient = newest.unwrap_or_default();
+            if let (Some(fields), "") = (patient.as_object_mut(), chart.patient.id) {
+                fields.insert("id".to_owned(), patient_id(&chart.patient).into());
+            }
             let address = chart.patient.full_url.unwrap_or_default();
             drop_foreign_links(&mut patient, server_of(address));
             sorted.patients.insert(id.clone(), patient);

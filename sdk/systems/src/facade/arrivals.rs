@@ -42,7 +42,7 @@ impl Arrivals {
             let (id, version) = (&sheet.record.id, sheet.record.version);
             let known =
                 before.as_ref().and_then(|it| it.records.get(id)).filter(|it| it.0 == version);
-            (id.clone(), known.copied().unwrap_or((version, since.map_or(0, |_| now))))
+            (id.clone(), known.copied().unwrap_or_else(|| (version, since.map_or(0, |_| now))))
         };
         let notes = Notes { since: since.unwrap_or(now), records: opened.map(arrival).collect() };
         if before.as_ref() != Some(&notes) {

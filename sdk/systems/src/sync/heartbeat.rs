@@ -37,7 +37,7 @@ impl Heartbeat {
             };
             // A waiting patient holds the whole channel back, unless their chart already has a notice.
             let is_told = page.parts.get(notice::PART).is_some_and(|it| !it.resources.is_empty());
-            let Some(age) = age(page).or((!is_told).then_some(i64::MAX)) else { continue };
+            let Some(age) = age(page).or_else(|| (!is_told).then_some(i64::MAX)) else { continue };
             let kept = oldest.entry(channel).or_insert((patient, age));
             kept.1 = kept.1.max(age);
         }

@@ -11,7 +11,9 @@ use serde_json::Value;
 
 use super::journal::Page;
 use super::placing::is_supporting;
-use crate::ehr::{Cause, Extent, Gap, LeftOut, hashed_name, kind_of, name_of, versions};
+use crate::ehr::{
+    Cause, Extent, Gap, LeftOut, hashed_name, is_somebody_else, kind_of, name_of, versions,
+};
 use crate::resource::flaws::Flaw;
 use crate::resource::text::with_fields;
 use crate::resource::{REOPENED_ID, items, references, target, texts};
@@ -38,6 +40,14 @@ pub(super) struct Resources {
     pub(super) all: BTreeMap<String, (Held, Value)>,
     /// The names by the addresses that references can have.
     by_address: BTreeMap<String, String>,
+}
+
+/// Whether a Patient of the `copy` has become somebody else under the same id.
+pub(super) fn has_changed_person(chart: &[Charted<'_>], copy: &BTreeMap<String, Held>) -> bool {
+    chart.iter().filter(|it| it.resource.kind == "Patient").any(|it| {
+        let old = copy.get(&name_of(&it.resource)).and_then(|it| it.text.parse().ok());
+        old.zip(it.resource.parse().ok()).is_some_and(|(old, new)| is_somebody_else(&old, &new))
+    })
 }
 
 impl Held {

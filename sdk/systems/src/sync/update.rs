@@ -17,12 +17,15 @@ use super::notice;
 use super::parts::{Member, Part};
 use super::placing::{Places, place};
 use super::report::Report;
-use super::resources::Resources;
+use super::resources::{Resources, has_changed_person};
 use super::writing::Writer;
 use crate::ehr::{
     Cause, DELETED, Extent, Fetcher, Finding, Gap, Known, LeftOut, NOBODY, People, Server, kind_of,
 };
 use crate::resource::flaws;
+
+const SOMEBODY_ELSE: &str = "their Patient in the EHR now seems to describe somebody else; \
+    if it was corrected, run once with --accept-deletions";
 
 /// Most deletions that one record lists.
 const DELETIONS_MAX: usize = 1000;
@@ -55,7 +58,16 @@ impl Update<'_> {
     pub(super) async fn take(&self, people: &People<'_, '_>, page: &mut Page) -> Outcome<Report> {
         let (before, mut left_out) = (page.known.clone(), Vec::new());
         let mut known = before.clone();
-        let (chart, is_gone) = match people.find(self.person, &mut known, &mut left_out) {
+        let copy = self.journal.copy(self.person);
+        let finding = match people.find(self.person, &mut known, &mut left_out) {
+            Finding::Chart(chart)
+                if !self.accepts_deletions && has_changed_person(&chart, &copy.resources) =>
+            {
+                Finding::Unclear(SOMEBODY_ELSE)
+            }
+            finding => finding,
+        };
+        let (chart, is_gone) = match finding {
             Finding::Chart(chart) => (chart, false),
             Finding::Gone(why)
                 if (why == DELETED || people.has_vanished(&before))
@@ -85,7 +97,6 @@ impl Update<'_> {
             }
         };
         let common = if is_gone { &[][..] } else { &people.sorted.absences.common };
-        let copy = self.journal.copy(self.person);
         let mut draft =
             self.draft(&chart, (people, &copy, page), (!is_gone).then_some((&before, &known)));
         known.names.extend(draft.unread.iter().chain(draft.resources.all.keys()).cloned());

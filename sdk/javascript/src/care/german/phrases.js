@@ -32,6 +32,13 @@ export const PHRASES = {
   " per ": " pro ",
   ", and ": " und ",
   "(entry dated {0})": "(Eintrag vom {0})",
+  "(entry dated {0}, running until {1})": "(Eintrag vom {0}, Laufzeit bis {1})",
+  "The patient's registrations differ in name or birth order. Check that all records are of one person.":
+    "Die Stammdaten unterscheiden sich im Namen oder in der Geburtsreihenfolge. Prüfen Sie, ob alle Einträge zu derselben Person gehören.",
+  "The drug is named in a flag, or in the text of an allergy. Read it before ordering.":
+    "Das Medikament wird in einem Warnhinweis oder im Text einer Allergie genannt. Lesen Sie ihn vor der Verordnung.",
+  "The order is named in a flag. Read it before ordering.":
+    "Die Anforderung wird in einem Warnhinweis genannt. Lesen Sie ihn vorher.",
   ", but ": ", aber ",
   "not in this chart": "nicht in dieser Akte",
   "[see source data]": "[siehe Quelldaten]",

@@ -1,4 +1,4 @@
-//! Critical results that no newer value of the same test has followed.
+//! Critical results that no newer, better value of the same test has followed.
 
 use std::collections::BTreeMap;
 
@@ -21,10 +21,34 @@ pub(in crate::care) fn critical_results<'a>(all: &[&Series<'a>]) -> Vec<Alert<'a
         let last = newest.get(&test(place, entry)).copied().flatten();
         entry.when().zip(last).is_some_and(|(own, last)| own.is_before(&last))
     };
+    let mut last_critical = BTreeMap::<String, &Entry<'a>>::new();
+    for (place, series) in all.iter().enumerate() {
+        for entry in
+            series.latest.iter().chain(&series.earlier).filter(|it| it.measurement.critical)
+        {
+            let kept = last_critical.entry(test(place, entry)).or_insert(entry);
+            *kept = if kept.when() < entry.when() { entry } else { kept };
+        }
+    }
+    // Laboratories differ in what they call critical.
+    let is_critical = |place: usize, entry: &Entry<'_>| {
+        entry.is_critical()
+            || last_critical.get(&test(place, entry)).is_some_and(|it| is_no_better(entry, it))
+    };
     let critical = latest().filter(|(place, it)| {
-        it.is_critical() && it.status.text != "cancelled" && !is_followed(*place, it)
+        is_critical(*place, it) && it.status.text != "cancelled" && !is_followed(*place, it)
     });
     critical.map(|(_, it)| alert(it)).collect()
+}
+
+fn is_no_better(entry: &Entry<'_>, critical: &Entry<'_>) -> bool {
+    let (new, old) = (&entry.measurement.quantity, &critical.measurement);
+    let values =
+        new.as_ref().and_then(|new| Some((new, old.quantity.as_ref()?.converted(&new.unit)?)));
+    values.is_some_and(|(new, limit)| {
+        (old.flag.contains("high") && new.value >= limit.value)
+            || (old.flag.contains("low") && new.value <= limit.value)
+    })
 }
 
 /// Hospitals name one test differently, so its LOINC code counts across series. A text does not follow a number.

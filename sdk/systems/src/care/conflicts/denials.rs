@@ -130,7 +130,7 @@ fn scope(entry: &Entry<'_>) -> Option<Scope> {
     }
 }
 
-/// An allergy without a category may be of any, unless its name shows that it is not a drug.
+/// An allergy without a category may be of any, unless its name shows whether it is a drug.
 fn covers(scope: Scope, entry: &Entry<'_>) -> bool {
     let categories = texts(entry.resource, "category");
     match scope {
@@ -138,7 +138,8 @@ fn covers(scope: Scope, entry: &Entry<'_>) -> bool {
         Scope::Category("medication") if categories.is_empty() => {
             !Substance::of(entry).is_non_drug()
         }
-        Scope::Category(category) => categories.is_empty() || categories.contains(&category),
+        Scope::Category(_) if categories.is_empty() => !Substance::of(entry).is_listed(),
+        Scope::Category(category) => categories.contains(&category),
         Scope::Substance(name) => words(&entry.name).any(|it| it == name),
         Scope::Nothing => false,
     }

@@ -23,9 +23,11 @@ fn disagreement<'a>(said: &[&Entry<'a>], now: i64) -> Option<Alert<'a>> {
     let is_stop = |it: &Entry<'a>| ends(it, newest);
     let ended = ended.into_iter().filter(|it| is_stop(it) || !ended_before(it, newest));
     let opposed = from_other_systems(&open, ended, is_stop);
-    // Courses that follow each other may well have different doses.
+    // Courses that follow each other may well have different doses, and so may a draft.
     let is_running = |it: &&Entry<'a>| {
-        course::end(it).is_none_or(|end| end >= now)
+        it.status.text != "draft"
+            && it.resource["intent"] != "proposal"
+            && course::end(it).is_none_or(|end| end >= now)
             && course::start(it).is_none_or(|it| it.start <= now)
     };
     let running = Vec::from_iter(open.iter().copied().filter(is_running));

@@ -59,7 +59,7 @@ impl Sig {
             let span = Decimal::parse(token).and_then(|it| in_hours(&it, next));
             if !is_number(token) {
                 let single = Decimal::parse("1").and_then(|it| in_hours(&it, token));
-                hours = hours.or(single.filter(|_| !is_number(before) && token.len() > 1));
+                hours = hours.or_else(|| single.filter(|_| !is_number(before) && token.len() > 1));
                 let weekday = WEEKDAYS
                     .iter()
                     .find(|it| token.len() > 2 && it.starts_with(token.trim_end_matches('s')));
@@ -80,8 +80,9 @@ impl Sig {
         }
         let parts =
             DAY_PARTS.split(' ').filter(|it| all.iter().any(|token| token == it)).count() as i64;
-        let hours = hours.or((parts > 0).then_some(24));
-        sig.rate = hours.map(|it| rate(times.unwrap_or(parts.max(1)), it)).unwrap_or_default();
+        let hours = hours.or_else(|| (parts > 0).then_some(24));
+        sig.rate =
+            hours.map(|it| rate(times.unwrap_or_else(|| parts.max(1)), it)).unwrap_or_default();
         sig
     }
 }
