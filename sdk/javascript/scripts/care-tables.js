@@ -26,7 +26,7 @@ const CONSTANTS = {
   "systems/src/care/panels": "DEPTH_MAX:PANEL_DEPTH_MAX",
   "systems/src/care/person": "COMPARED_MAX",
   "systems/src/care/prohibitions": "BEGINNING_WORDS_MAX",
-  "systems/src/care/reactions": "REACTIONS SEVERE HARMS CAUSES TOLERATED REPORTED OWN ALLERGY_STATUS",
+  "systems/src/care/reactions": "REACTIONS SEVERE HARMS CAUSES TOLERATED INTOLERANCES REPORTED OWN ALLERGY_STATUS",
   "systems/src/care/regimen": "ORAL SNOMED_ORAL",
   "systems/src/care/regimen/sig": "SIG_WORDS COUNTED STRENGTH_UNITS DAY_PARTS WEEKDAYS AS_NEEDED TIMES_MAX",
   "systems/src/care/repetitions": "RECENT_DAYS DONE",

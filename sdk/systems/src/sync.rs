@@ -57,7 +57,7 @@ pub struct Sync {
     /// Read all patients again now. This also happens once a day.
     #[arg(long)]
     all: bool,
-    /// Treat every 404 as a deletion, also for a patient or for all resources of a type.
+    /// Treat every 404 as a deletion, also for a patient or for all resources of a type. Also accept a Patient who seems to have become somebody else.
     #[arg(long)]
     accept_deletions: bool,
     /// Confirm that the source system has moved to a new address.

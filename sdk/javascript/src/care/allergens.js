@@ -9,6 +9,7 @@ import {
   ENTERED_IN_ERROR,
   FORBIDDEN,
   HARMS,
+  INTOLERANCES,
   MATCHES_MAX,
   SEVERE,
   TOLERATED,
@@ -37,7 +38,7 @@ const isHarm = (name) => hasPhrase(name, HARMS) && hasPhrase(name, CAUSES) && in
 /** A text without clauses such as "tolerates cefalexin". @param {string} text */
 function untolerated(text) {
   const isTolerated = (/** @type {string} */ clause) =>
-    TOLERATED.split(",").some((it) => words(clause).join(" ").startsWith(`${it} `)) && !hasPhrase(clause, "but,except");
+    TOLERATED.split(",").some((it) => `${words(clause).join(" ")} `.startsWith(`${it} `)) && !hasPhrase(clause, "but,except");
   return text
     .split(/[(),;.]/)
     .filter((it) => !isTolerated(it))
@@ -45,8 +46,10 @@ function untolerated(text) {
 }
 
 /** Whether a drug is no longer taken because of a reaction to it. @param {Fact} fact */
-const isStoppedForReaction = (fact) =>
-  fact.topic === "Medication" && !fact.mayApply && namesReaction(untolerated(fact.detail("status reason")));
+function isStoppedForReaction(fact) {
+  const reason = fact.topic === "Medication" && !fact.mayApply && untolerated(fact.detail("status reason"));
+  return !!reason && (namesReaction(reason) || hasPhrase(reason, HARMS) || hasPhrase(reason, INTOLERANCES));
+}
 
 /** Whether an allergy's note or narrative, or a flag, names a drug. Such a text may warn of it or clear it. @param {Substance} drug @param {Fact[]} facts */
 export function isMentioned(drug, facts) {

@@ -183,7 +183,7 @@ function dateIfEnded(fact, w) {
   const [date, end] = [w.date(day(fact.bestDate)), courseEnd(fact)];
   return end === undefined
     ? w.say("(entry dated {0})", date)
-    : w.say("(entry dated {0}, running until {1})", date, w.date(day(instantOf(end))));
+    : w.say("(entry dated {0}, end date {1})", date, w.date(day(instantOf(end))));
 }
 
 /**

@@ -15,22 +15,31 @@ const isReopened = (resource) => resource?.id === REOPENED_ID;
 
 /** @param {Fact[]} facts */
 export function applyCorrections(facts) {
-  replaceVersions(facts, true);
-  // A correction may correct the time as well.
-  replaceVersions(facts, false);
+  replaceVersions(facts);
+  notePossibleCorrections(facts);
 }
 
-/** @param {Fact[]} facts @param {boolean} isByTime */
-function replaceVersions(facts, isByTime) {
+/** The results that share a key, where there are several. @param {Fact[]} facts @param {boolean} isByTime */
+function groups(facts, isByTime) {
   /** @type {Map<string, Set<Fact>>} */
   const versions = new Map();
   for (const fact of facts.filter((it) => it.topic === "Result" || it.topic === "VitalSign"))
     for (const key of keysOf(fact, isByTime)) ensure(versions, key, () => new Set()).add(fact);
-  // Serial samples can share an order number, so only a pair counts across times.
-  for (const same of inKeyOrder(versions).filter((it) => it.size === 2 || (isByTime && it.size > 2))) {
+  return inKeyOrder(versions).filter((it) => it.size > 1);
+}
+
+/** A correction may correct the time as well. But two samples can share an order number, so both results count. @param {Fact[]} facts */
+function notePossibleCorrections(facts) {
+  const pairs = groups(facts, false).map((it) => ordered([...it])).filter((it) => it.length === 2);
+  for (const [older, newest] of new Map(pairs.map(([one, other]) => [other, one])))
+    if (CORRECTED.includes(newest.status) && !CORRECTED.includes(older.status) && !older.isReplaced)
+      older.remark((w) => w.say("may have been corrected to {0}", valuesText(w.entry(newest), w)));
+}
+
+/** @param {Fact[]} facts */
+function replaceVersions(facts) {
+  for (const same of groups(facts, true)) {
     const [newest, ...older] = ordered([...same].filter((it) => !it.isReplaced));
-    if (!isByTime && (!CORRECTED.includes(newest?.status) || older.some((it) => CORRECTED.includes(it.status))))
-      continue;
     for (const fact of older) {
       newest.remark((w) => w.say("replaces {0}", joined([valuesText(w.entry(fact), w), w.entry(fact).status], ", ")));
       fact.replace((w) => w.say("replaced by a later version"));
@@ -51,13 +60,7 @@ function keysOf(fact, isByTime) {
   const identifiers = STAGES.includes(fact.status) ? items(resource.identifier) : [];
   const key = (/** @type {Fhir} */ { system, value }) => {
     const test = fact.tokens.toSorted()[0] ?? fact.name.toLowerCase();
-    const context = [
-      fact.type,
-      fact.items[0].isByPractitioner,
-      fact.finding,
-      fact.detail("site"),
-      isByTime && plain.date,
-    ];
+    const context = [fact.type, fact.items[0].isByPractitioner, fact.finding, fact.detail("site"), isByTime && plain.date];
     return `(${JSON.stringify([system, value, test, context])}`;
   };
   const named = identifiers.filter((it) => typeof it?.system === "string" && typeof it.value === "string");

@@ -42,6 +42,8 @@ function drugClass(row) {
     !except.some((it) => word.startsWith(it));
   return {
     mark: `class:${row.name}`,
+    // A class that lists its own name is one substance, with the combinations that contain it.
+    substance: row.names?.find((it) => it === row.name),
     narrower: (row.includes ?? []).map((it) => `class:${it}`),
     /** @param {string[]} name its words in the singular */
     isNamed(name) {
@@ -133,10 +135,11 @@ export function isListed(name) {
 }
 
 /** The substances in a name that the table knows. Two insulins are different drugs. @param {string} name */
-export const ingredients = (name) =>
-  genericWords(name)
-    .filter((it) => isKnownWord(it) && it !== "insulin")
-    .map(stem);
+export function ingredients(name) {
+  const all = letters(name).map(singular);
+  const hidden = CLASSES.flatMap((it) => (it.substance && it.isNamed(all) ? it.substance : []));
+  return [...genericWords(name).filter((it) => isKnownWord(it) && it !== "insulin"), ...hidden].map(stem);
+}
 
 /** Whether the table says what it is, by a code or by one of its names. @param {Substance} substance */
 export const isListedSubstance = ({ codes, names }) => CLASSES.some((it) => codes.some(it.has)) || names.some(isListed);

@@ -2,6 +2,7 @@
 
 import { contentsOf } from "./names.js";
 import { EMPTY_WORDS, SECTIONS } from "./tables.js";
+import { hasOtherNumber } from "./subject.js";
 import { compact, distinct, ensure, firstText, inKeyOrder, items, sortedBy, texts, word, words } from "./values.js";
 import { PLAIN } from "./wording.js";
 
@@ -89,6 +90,9 @@ export function unresolved(facts) {
 function lacking({ topic, type, writer, resource, plain, person }) {
   /** @type {[Sentence, string][]} */
   const found = [];
+  // It may be a former number, so the entry stays the patient's own.
+  if (topic !== "OtherPerson" && [resource.subject, resource.patient].some((it) => hasOtherNumber(writer, it)))
+    found.push([(w, it) => w.say("{0} has entries with another record number. Check whose they are.", it), type]);
   // A focus, or a person who is contained in the resource, was named on purpose.
   if (person && !writer.resolve(person) && !items(resource.focus).includes(person))
     found.push([(w, it) => w.say("{0} has entries that name another patient. They are listed apart.", it), type]);

@@ -74,7 +74,7 @@ export class Item {
     this.#resource = resource;
     this.#server = named ? this.address.slice(0, -named.length) : undefined;
     /** The same for everything that one system says. */
-    this.system = sheet.author.id + (this.#server ?? (isNative ? "" : sheet.id));
+    this.system = sheet.author.id + (this.#server ?? (isNative ? "" : (sheet.feed?.name ?? sheet.id)));
   }
 
   /** Resolves its references, once the names of all items are known. Throws if the resource is malformed. */

@@ -74,7 +74,7 @@ function mayBeTwo(one, other) {
     return own.length > 0 && others.length > 0 && !own.some((it) => others.includes(it));
   };
   const orders = [one, other].map((it) => it.multipleBirthInteger).filter((it) => Number.isSafeInteger(it) && it >= 0);
-  const isTwin = orders.length > 0 || one.multipleBirthBoolean === true || other.multipleBirthBoolean === true;
+  const isTwin = orders.length === 1 || (!orders.length && [one, other].some((it) => it.multipleBirthBoolean === true));
   const isMerged = one.link !== undefined || other.link !== undefined;
   return !isMerged && (distinct(orders).length > 1 || (differ("name.given") && (isTwin || differ("name.family"))));
 }

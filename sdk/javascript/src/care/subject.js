@@ -63,12 +63,15 @@ export function personCalled(writer, person) {
   return name && name !== w.type("Patient") ? name : w.say("another person");
 }
 
+/** Whether a Reference has a record number that the patient does not have. @param {Writer} writer @param {Fhir} subject */
+export const hasOtherNumber = (writer, subject) =>
+  !!subject?.identifier && haveDifferentNumbers({ identifier: subject.identifier }, writer.store.patient);
+
 /** @param {Writer} writer @param {Fhir} subject @param {Fhir} resource */
 function isOther(writer, subject, resource) {
   const [{ patient }, address] = [writer.store, word(subject?.reference)];
-  if (subject?.identifier && haveDifferentNumbers({ identifier: subject.identifier }, patient)) return true;
   if (address === `Patient/${patient.id}`) return false;
-  if (!address) return namesOther(word(subject?.display), patient);
+  if (!address) return hasOtherNumber(writer, subject) || namesOther(word(subject?.display), patient);
   const outer = ABOUT.flatMap((it) => texts(writer.container, `${it}.reference`));
   // A container without a subject gives no reason to doubt what it contains.
   if (!address.startsWith("#"))

@@ -152,6 +152,6 @@ fn date_if_ended(entry: &Entry<'_>) -> String {
     if entry.topic != Topic::Medication || entry.status.may_apply() || date.is_empty() {
         return String::new();
     }
-    let until = course::end(entry).map(|it| format!(", running until {}", day_of(it)));
+    let until = course::end(entry).map(|it| format!(", end date {}", day_of(it)));
     format!("(entry dated {}{})", day(date), until.unwrap_or_default())
 }

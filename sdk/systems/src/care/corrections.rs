@@ -17,12 +17,12 @@ const STAGES: [&str; 7] =
 const CORRECTED: [&str; 2] = ["amended", "corrected"];
 
 pub(super) fn apply(entries: &mut [Entry<'_>]) {
-    replace_versions(entries, true);
-    // A correction may correct the time as well.
-    replace_versions(entries, false);
+    replace_versions(entries);
+    note_possible_corrections(entries);
 }
 
-fn replace_versions(entries: &mut [Entry<'_>], is_by_time: bool) {
+/// The places of the results that share a key, where there are several.
+fn groups(entries: &[Entry<'_>], is_by_time: bool) -> Vec<Vec<usize>> {
     let mut versions = BTreeMap::<String, BTreeSet<usize>>::new();
     let is_result = |it: &Entry<'_>| matches!(it.topic, Topic::Result | Topic::VitalSign);
     for (place, entry) in entries.iter().enumerate().filter(|(_, it)| is_result(it)) {
@@ -30,16 +30,30 @@ fn replace_versions(entries: &mut [Entry<'_>], is_by_time: bool) {
             versions.entry(key).or_default().insert(place);
         }
     }
-    // Serial samples can share an order number, so only a pair counts across times.
-    let counts = |it: &BTreeSet<usize>| it.len() == 2 || (is_by_time && it.len() > 2);
-    for places in versions.into_values().filter(counts) {
+    versions.into_values().filter(|it| it.len() > 1).map(Vec::from_iter).collect()
+}
+
+/// A correction may correct the time as well. But two samples can share an order number, so both results count.
+fn note_possible_corrections(entries: &mut [Entry<'_>]) {
+    let pairs =
+        groups(entries, false).into_iter().filter_map(|it| match ordered(entries, &it)[..] {
+            [newest, older] => Some((older, newest)),
+            _ => None,
+        });
+    for (older, newest) in BTreeMap::from_iter(pairs) {
+        let is_correction = |place: usize| CORRECTED.contains(&&*entries[place].status.text);
+        if is_correction(newest) && !is_correction(older) && !entries[older].is_replaced {
+            let remark = format!("may have been corrected to {}", entries[newest].values());
+            entries[older].remarks.push(remark);
+        }
+    }
+}
+
+fn replace_versions(entries: &mut [Entry<'_>]) {
+    for places in groups(entries, true) {
         let places = Vec::from_iter(places.into_iter().filter(|it| !entries[*it].is_replaced));
         let places = ordered(entries, &places);
         let Some((&newest, older)) = places.split_first() else { continue };
-        let is_correction = |place: usize| CORRECTED.contains(&&*entries[place].status.text);
-        if !is_by_time && (!is_correction(newest) || older.iter().any(|it| is_correction(*it))) {
-            continue;
-        }
         for &place in older {
             let replaced = format!(
                 "replaces {}",

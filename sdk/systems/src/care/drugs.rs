@@ -127,7 +127,10 @@ pub(super) fn is_listed(name: &str) -> bool {
 /// The substances in a name that the table knows. Two insulins are different drugs.
 pub(super) fn ingredients(name: &str) -> BTreeSet<String> {
     let known = generic_words(name).into_iter().filter(|it| is_known(it) && it != "insulin");
-    known.map(|it| stem(&it).to_owned()).collect()
+    // A class that lists its own name is one substance, with the combinations that contain it.
+    let all = letters(name);
+    let hidden = TABLE.classes.iter().filter(|it| it.names.contains(&it.name) && it.is_named(&all));
+    known.chain(hidden.map(|it| it.name.clone())).map(|it| stem(&it).to_owned()).collect()
 }
 
 fn is_known(word: &String) -> bool {

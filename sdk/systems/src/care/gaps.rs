@@ -7,7 +7,7 @@ use serde_json::Value;
 use super::drugs::words;
 use super::entry::Entry;
 use super::names::Contents;
-use super::subject::other_person;
+use super::subject::{has_other_number, other_person};
 use super::topic::Topic;
 use crate::chart::{Missing, Reason};
 use crate::resource::{at, items, texts, word};
@@ -58,7 +58,13 @@ fn lacking<'a>(entry: &Entry<'a>) -> Vec<(String, &'a str)> {
     let is_stray = |it: &Value| leads_nowhere(it) && !items(&entry.resource["focus"]).contains(it);
     let has_other_subject = entry.topic == Topic::OtherPerson
         && other_person(&entry.writer, entry.resource).is_some_and(is_stray);
+    // It may be a former number, so the entry stays the patient's own.
+    let is_doubtful = entry.topic != Topic::OtherPerson
+        && ["subject", "patient"]
+            .iter()
+            .any(|it| has_other_number(&entry.writer, &entry.resource[it]));
     let own = [
+        (is_doubtful, "has entries with another record number. Check whose they are", entry.kind),
         (
             has_other_subject,
             "has entries that name another patient. They are listed apart",

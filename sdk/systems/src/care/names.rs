@@ -10,8 +10,9 @@ use crate::resource::{at, items, word};
 /// The most Medication and Substance resources that are followed from one entry.
 const PRODUCTS_MAX: usize = 100;
 /// Where resources say what they are about, in order of preference.
-const CONCEPTS: [&str; 7] = [
+const CONCEPTS: [&str; 8] = [
     "code",
+    "event",
     "vaccineCode",
     "medicationCodeableConcept",
     "type",

@@ -169,12 +169,14 @@ fn may_be_two(one: &Value, other: &Value) -> bool {
         });
         !own.is_empty() && !others.is_empty() && own.is_disjoint(&others)
     };
-    let orders = [one, other].map(|it| it["multipleBirthInteger"].as_u64());
-    let is_twin =
-        orders != [None, None] || [one, other].iter().any(|it| it["multipleBirthBoolean"] == true);
     let is_merged = one.get("link").is_some() || other.get("link").is_some();
-    let orders_differ = matches!(orders, [Some(one), Some(other)] if one != other);
-    !is_merged && (orders_differ || (differ("name.given") && (is_twin || differ("name.family"))))
+    let is_twin =
+        |it: &Value| it["multipleBirthBoolean"] == true || it["multipleBirthInteger"].is_u64();
+    let differs = match [one, other].map(|it| it["multipleBirthInteger"].as_u64()) {
+        [Some(one), Some(other)] => one != other || (differ("name.given") && differ("name.family")),
+        _ => differ("name.given") && (is_twin(one) || is_twin(other) || differ("name.family")),
+    };
+    differs && !is_merged
 }
 
 impl Registration<'_> {

@@ -12,8 +12,10 @@ const HARMS: &str = "dress,agranulocytosis,neutropenia,rhabdomyolysis,myopathy,r
     liver injury,pancreatitis,bronchospasm,torsades,malignant hyperthermia,neuroleptic malignant";
 const CAUSES: &str = "due to,induced,caused by,secondary to";
 /// A clause that begins like this says that there is no reaction.
-const TOLERATED: &str =
-    "tolerates,not allergic to,no allergy to,no known allergy to,no history of allergy to";
+const TOLERATED: &str = "tolerates,not allergic,no allergy,no allergic,no known allergy,no history of allergy,no adverse,no rash,\
+    no side effects,allergy ruled out";
+/// Other reasons for a stop that are reactions.
+const INTOLERANCES: &str = "not tolerated,side effect,side effects,adverse effect,adverse effects";
 /// "Mother has noticed a rash" is about the patient.
 const REPORTED: &str = "noticed,observed,reported,said,seen,told";
 /// A family history with one of these words may be about the patient too.
@@ -34,15 +36,18 @@ pub(super) fn is_reaction(entry: &Entry<'_>) -> bool {
 
 /// Whether a drug is no longer taken because of a reaction to it.
 pub(super) fn is_stopped_for_reaction(entry: &Entry<'_>) -> bool {
+    let is_reason = |reason: String| {
+        names_reaction(&reason) || has_phrase(&reason, HARMS) || has_phrase(&reason, INTOLERANCES)
+    };
     entry.topic == Topic::Medication
         && !entry.status.may_apply()
-        && names_reaction(&untolerated(&entry.detail("status reason")))
+        && is_reason(untolerated(&entry.detail("status reason")))
 }
 
 /// A text without clauses such as "tolerates cefalexin".
 pub(super) fn untolerated(text: &str) -> String {
     let is_tolerated = |clause: &&str| {
-        let said = Vec::from_iter(words(clause)).join(" ");
+        let said = Vec::from_iter(words(clause)).join(" ") + " ";
         TOLERATED.split(',').any(|it| said.starts_with(&format!("{it} ")))
             && !has_phrase(clause, "but,except")
     };

@@ -51,15 +51,20 @@ pub(super) fn is_of_relatives(condition: &Value) -> bool {
     concepts.flat_map(codes).any(is_family) || is_family_history(&concept_name(&condition["code"]))
 }
 
+/// Whether a Reference has a record number that the patient does not have.
+pub(super) fn has_other_number(writer: &Writer<'_>, subject: &Value) -> bool {
+    let patient = || writer.follow(&format!("Patient/{}", writer.chart.patient));
+    subject.get("identifier").is_some_and(|number| {
+        patient().is_some_and(|it| have_different_numbers(&json!({"identifier": number}), it))
+    })
+}
+
 fn is_other(writer: &Writer<'_>, subject: &Value, resource: &Value) -> bool {
     let own = format!("Patient/{}", writer.chart.patient);
     let patient = writer.follow(&own).unwrap_or(&Value::Null);
     let (address, outer) = (word(subject, "reference"), about(writer.container));
-    if have_different_numbers(&json!({"identifier": subject["identifier"]}), patient) {
-        return true;
-    }
     if address.is_empty() {
-        return names_other(subject, patient);
+        return has_other_number(writer, subject) || names_other(subject, patient);
     }
     if !address.starts_with('#') {
         // A container without a subject gives no reason to doubt what it contains.

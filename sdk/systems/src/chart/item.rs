@@ -124,7 +124,7 @@ pub(super) fn item(
     let system = server
         .map(str::to_owned)
         .or_else(|| is_native.then(String::new))
-        .unwrap_or_else(|| sheet.record.id.to_string());
+        .unwrap_or_else(|| sheet.system().unwrap_or_else(|| sheet.record.id.as_str()).to_owned());
     let source = format!("{}{system}", sheet.author.id);
     Item {
         value: serde_json::from_str(&text).unwrap_or_default(),

@@ -20,6 +20,10 @@ const FOLDED: [(&str, &str); 8] = [
     ("aa", "a"),
 ];
 
+/// What hospitals call a patient whose name they do not know yet.
+const PLACEHOLDERS: [&str; 8] =
+    ["baby", "babyboy", "babygirl", "boy", "girl", "infant", "newborn", "unknown"];
+
 /// Whether two of the Patients have given names, and no first one in common.
 pub(super) fn have_different_given_names<'a>(patients: impl Iterator<Item = &'a Value>) -> bool {
     let all =
@@ -35,9 +39,13 @@ pub(crate) fn is_somebody_else(old: &Value, new: &Value) -> bool {
     let differences = [
         have_different_numbers(old, new),
         !one.starts_with(other) && !other.starts_with(one),
-        have_different_given_names([old, new].into_iter()),
+        have_different_given_names([old, new].into_iter()) && !is_unnamed(old),
     ];
     differences.into_iter().filter(|it| *it).count() > 1
+}
+
+fn is_unnamed(patient: &Value) -> bool {
+    items(&patient["name"]).iter().filter_map(first_given).any(|it| PLACEHOLDERS.contains(&&*it))
 }
 
 /// Whether a whole name has the first given name and a family name of one of the Patient's names. None if it has no name.
