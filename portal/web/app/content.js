@@ -5,6 +5,8 @@ import { endingOf, noteText, plainText, viewer } from "./files.js";
 import { entryRow } from "./health/entry.js";
 import { chartFrom } from "./health/model.js";
 import { entriesByTopic } from "./health/topics.js";
+import { fileLayout } from "./letters/read.js";
+import { letter } from "./letters/view.js";
 import { callout, facts, faint, onDemand, rows } from "./parts.js";
 import { jsonIn } from "./sdk.js";
 import { t, writtenDay } from "./texts.js";
@@ -21,6 +23,8 @@ const NO_ID = "0".repeat(32);
 /** @param {Bytes} bytes @param {string} title @returns {Promise<{ shown: Child, ending: string }>} */
 export async function shownOf(bytes, title) {
   const [text, ending] = [plainText(bytes), endingOf(bytes)];
+  const layout = fileLayout(bytes);
+  if (layout) return { ending, shown: letter(layout) };
   if (text === undefined) return { ending, shown: viewer(bytes, title) };
   if (!text.trim()) return { ending, shown: faint(t("This record is empty.")) };
   const isShort = text.length <= TEXT_LETTERS_MAX;

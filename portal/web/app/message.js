@@ -2,6 +2,7 @@
 
 import { bytesOf, MESSAGE, oneLine, personReference } from "./chart.js";
 import { h } from "./dom.js";
+import { mediaKind, viewer } from "./files.js";
 import { button } from "./forms.js";
 import { contentsOf } from "./health/contents.js";
 import { GENERAL, parseMessage, RECORD_SYSTEM } from "./messages/format.js";
@@ -107,9 +108,19 @@ function partOf(me, record, { contentString, contentAttachment }) {
     });
     go(t("The attachment has been added to the chart."));
   };
-  return actions(
+  const buttons = actions(
     h("span", {}, icon("file"), " ", h("bdi", {}, name)),
     button(t("Download"), () => download(name, unbase64(data))),
     button(t("Add to chart"), keep),
   );
+  return h("div", { class: "stack" }, photoIn(data, name), buttons);
+}
+
+/** @param {string} data @param {string} name */
+function photoIn(data, name) {
+  try {
+    return mediaKind(unbase64(data.slice(0, 16)))?.type.startsWith("image/") && viewer(unbase64(data), name);
+  } catch {
+    return undefined;
+  }
 }

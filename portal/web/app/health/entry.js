@@ -1,14 +1,14 @@
 // One clinical fact as a row: its name, what a reader must know about it, and where it comes from.
 
 import { h } from "../dom.js";
-import { fileShown, noteText } from "../files.js";
-import { actions, deferred, faint, link, onDemand } from "../parts.js";
+import { actions, faint, link } from "../parts.js";
 import { apart, t, writtenDay } from "../texts.js";
+import { isWritten, writtenParts } from "./documents.js";
 import { flagOf, tagsOf } from "./tags.js";
 import { mayApply } from "./topics.js";
 
 /** @import { Child } from "../dom.js" */
-/** @import { Attachment, Component, Entry, Source } from "./model.js" */
+/** @import { Component, Entry, Source } from "./model.js" */
 /** @import { Health } from "./load.js" */
 /**
  * Without `health` there are no ledger sources, as for a file from a shared link.
@@ -49,11 +49,11 @@ const capitalised = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 /** Attachments and all remaining clinical fields. @param {View} view @param {Entry} entry */
 export function particulars(view, entry) {
   const details = entry.details?.filter(
-    (it) => !it.technical && !(view.isBrief && ROUTINE_DETAILS.includes(it.key ?? "")),
+    (it) => !it.technical && !isWritten(entry, it) && !(view.isBrief && ROUTINE_DETAILS.includes(it.key ?? "")),
   );
   return [
     ...(entry.remarks ?? []).map((it) => h("p", { class: "entry-detail", dir: "auto" }, capitalised(it))),
-    ...(entry.attachments ?? []).map((it) => attached(it, entry.name)),
+    ...writtenParts(entry),
     ...(details ?? []).map(({ label, text }) =>
       h("p", { class: "entry-detail" }, h("span", { class: "faint" }, `${label}: `), h("bdi", {}, text)),
     ),
@@ -116,15 +116,3 @@ export const recordAddress = ({ purpose }, id) => `#/record/${id}${purpose === "
 
 /** @param {Health} health @param {Source} source */
 const sourceLink = (health, source) => link(recordAddress(health, source.record), sourceName(health, source));
-
-/** @param {Attachment} attachment @param {string} fallback */
-function attached(attachment, fallback) {
-  const title = attachment.title ?? fallback;
-  if (attachment.text) return noteText(attachment.text);
-  if (attachment.absent) return faint(t("The hospital did not send the attachment “{title}”.", { title }));
-  const shown = async () => {
-    const bytes = await attachment.bytes();
-    return bytes ? fileShown(bytes, title) : faint(t("This file is damaged."));
-  };
-  return onDemand(t("Open “{title}”", { title }), () => deferred(shown()));
-}

@@ -1,6 +1,7 @@
 // Runs the chart model, and notes in each entry what the pages need from its FHIR resource.
 // The result is plain data, so a stored copy can be shown without loading or running the model.
 
+import { fileLayout, narrativeLayout, sectionsOf } from "../letters/read.js";
 import {
   attachmentBytes,
   buildChart,
@@ -17,7 +18,7 @@ import { allEntries } from "./topics.js";
 /** @import * as Care from "../../../../sdk/javascript/src/care/types.js" */
 /** @typedef {{ isAbnormal: boolean, bounds: { low?: number, high?: number } }} Judged */
 /** @typedef {Care.Component & Judged} Component */
-/** @typedef {Care.Attachment & { bytes(): Promise<import("../sdk.js").Bytes | undefined> }} Attachment */
+/** @typedef {Care.Attachment & { layout?: import("../letters/layout.js").Layout, bytes(): Promise<import("../sdk.js").Bytes | undefined> }} Attachment */
 /** @typedef {Omit<Care.Entry, "components" | "attachments"> & Judged & ReturnType<typeof traitsOf> & { components?: Component[], attachments?: Attachment[], isSupply?: true, conflicts?: string[] }} Entry */
 /** @typedef {Omit<Care.Series, "latest" | "earlier"> & { latest: Entry[], earlier?: Entry[] }} Series */
 /** @typedef {{ [Topic in keyof Care.Chart]: Care.Chart[Topic] extends Care.Entry[] ? Entry[] : Care.Chart[Topic] extends Care.Series[] ? Series[] : Care.Chart[Topic] }} Chart */
@@ -36,7 +37,10 @@ export async function chartFrom(input, names) {
     Object.assign(entry, traitsOf(entry));
     for (const it of [entry, ...(entry.components ?? [])])
       Object.assign(it, { isAbnormal: isAbnormal(it), bounds: rangeOf(it) });
-    for (const it of entry.attachments ?? []) it.bytes = async () => attachmentBytes(it);
+    for (const it of entry.attachments ?? []) {
+      it.bytes = async () => attachmentBytes(it);
+      if (it.text) it.layout = fileLayout(attachmentBytes(it), it.contentType);
+    }
   }
   for (const entry of medicationGroups(chart).supplied) Object.assign(entry, { isSupply: true });
   markConflicts(chart);
@@ -54,6 +58,8 @@ function traitsOf(entry) {
     isProposal: ["proposal", "option"].includes(resource.intent),
     isDenial: entry.type !== "Observation" && isDenial(entry),
     isProhibition: isProhibition(entry),
+    sections: entry.type === "Composition" ? sectionsOf(resource) : undefined,
+    narrative: entry.details?.some((it) => it.key === "text") ? narrativeLayout(resource.text) : undefined,
     visit: encounterOf(entry),
     courseEnd: entry.type.startsWith("Medication") ? courseEnd(resource) : undefined,
     /** @type {unknown} */

@@ -5,6 +5,7 @@ import { h } from "../dom.js";
 import { noteText, plainText } from "../files.js";
 import { actions, deferred, faint, link, onDemand, panel, rows } from "../parts.js";
 import { t, writtenDay } from "../texts.js";
+import { contentsOf } from "./contents.js";
 import { dateOf, entryBody, entryRow, recordAddress } from "./entry.js";
 import { healthOf } from "./load.js";
 import { missing } from "./notices.js";
@@ -103,5 +104,18 @@ function documentItem({ health }, record) {
   const source = () =>
     h("small", {}, health.me.authorOf(record), " · ", link(recordAddress(health, record.id), t("Open the document")));
   const date = recordDay(record);
-  return { date, title: titleOf(record), noted: text && date, body: () => [text && noteText(text), source()] };
+  return {
+    date,
+    title: titleOf(record),
+    noted: text && date,
+    body: () => [text ? noteText(text) : deferred(opened(health, record)), source()],
+  };
+}
+
+/** @param {ChartView["health"]} health @param {Listed} record */
+async function opened({ me, purpose, contents }, record) {
+  const known = contents.get(record.id);
+  const { content, error } = (known?.content ? known : (await contentsOf(me, [record], purpose)).get(record.id)) ?? {};
+  if (!content) throw error;
+  return (await (await import("../content.js")).shownOf(content, titleOf(record))).shown;
 }

@@ -92,7 +92,7 @@ function textOf(data, type, wording) {
 }
 
 /** A byte order mark counts first, then the declared character set. Without either, what is not UTF-8 is Windows-1252. @param {string} binary @param {string} type */
-function decoded(binary, type) {
+export function decoded(binary, type) {
   const [bytes, label] = [latin1(binary), declaredLabel(binary.slice(0, HEAD_BYTES).toLowerCase(), type)];
   const declared = label && unlessInvalid(() => new TextDecoder(label).encoding);
   const utf8 = unlessInvalid(() => UTF8.decode(bytes));

@@ -26,7 +26,7 @@ function character(name) {
 }
 
 /** @param {string} text */
-const unescaped = (text) =>
+export const unescaped = (text) =>
   text.replace(/&([#\w]{1,10});/g, (all, name) => character(name) ?? all).replaceAll("\xad", "");
 
 /** The position of the `>` that ends a tag. A tag cannot contain `<`, which keeps the cost linear. @param {string} markup @param {number} begin */
@@ -71,7 +71,7 @@ function codeEnd(markup, from, name) {
 }
 
 /** @param {string} markup */
-function tokensOf(markup) {
+export function tokensOf(markup) {
   const tokens = [];
   for (let at = 0; at < markup.length; ) {
     const [token, next] = tokenAt(markup, at);
@@ -82,7 +82,7 @@ function tokensOf(markup) {
 }
 
 /** Values may be quoted, bare or absent. @param {string} text */
-const attributesOf = (text) =>
+export const attributesOf = (text) =>
   Array.from(text.matchAll(/([^\s=]+)(?:\s*=\s*(?:"([^"]*)"|'([^']*)'|(\S*)))?/g), (it) => ({
     name: it[1],
     quoted: it[2] ?? it[3],
@@ -169,7 +169,7 @@ function markOf(name, attributes, w) {
 }
 
 /** What a form field shows. @param {string} name @param {Map<string, string>} attributes */
-function fieldState(name, attributes) {
+export function fieldState(name, attributes) {
   const type = attributes.get("type")?.toLowerCase();
   if (name === "option") return attributes.has("selected") ? "x" : " ";
   if (name !== "input" || type === "hidden" || type === "password") return undefined;

@@ -37,7 +37,7 @@ const CHARACTER_SETS = {
 const encodingOf = (page) =>
   MULTIBYTE[page] ?? `windows-${page === 874 || (page >= 1250 && page <= 1258) ? page : 1252}`;
 
-class Reader {
+export class Reader {
   text = "";
   /** Bytes that are not decoded yet. In some code pages a character has two. @type {number[]} */
   pending = [];
@@ -98,8 +98,8 @@ class Reader {
 }
 
 /** @param {string} binary with one character for each byte */
-export function rtfText(binary) {
-  const [reader, tokens] = [new Reader(), /\\([a-zA-Z]+)(?:(-?\d+)|-)? ?|\\('..|.?)|./gs];
+export function rtfText(binary, reader = new Reader()) {
+  const tokens = /\\([a-zA-Z]+)(?:(-?\d+)|-)? ?|\\('..|.?)|./gs;
   for (let found = tokens.exec(binary); found; found = tokens.exec(binary)) {
     const [letter, word, number = 1, symbol] = found;
     if (word === "bin") tokens.lastIndex += Math.max(0, Number(number));

@@ -1,0 +1,28 @@
+// The layout of a letter as plain data. Only the tags of this type ever reach a page.
+
+/** @typedef {"b" | "i" | "u" | "del" | "sup" | "sub" | "hidden"} Mark */
+/** @typedef {"div" | "lines" | "heading" | "pre" | "br" | "img" | "ul" | "ol" | "li" | "table" | "tbody" | "tr" | "th" | "td"} Block */
+/**
+ * @typedef {object} Part
+ * @property {Mark | Block} tag
+ * @property {Layout} children
+ * @property {{ colspan?: number, rowspan?: number, start?: number, value?: number, type?: string }} [attributes]
+ * @property {string} [data] an image in base64
+ */
+/** @typedef {(string | Part)[]} Layout */
+
+/** @param {Part["tag"]} tag @param {Layout} [children] @returns {Part} */
+export const part = (tag, children = []) => ({ tag, children });
+
+/** Marks are put on each run of text, so that they hold across cells and paragraphs. @param {string | Part} content @param {Iterable<Mark>} marks */
+export const marked = (content, marks) => [...new Set(marks)].reduce((inner, tag) => part(tag, [inner]), content);
+
+/** @param {Layout} layout @returns {boolean} */
+export const isBlank = (layout) =>
+  layout.every((it) => (typeof it === "string" ? !it.trim() : it.tag !== "img" && isBlank(it.children)));
+
+/** Inverts a table of tags and their names in a letter. @template {string} T @param {Partial<Record<T, string>>} table @returns {Map<string, T>} */
+export const byName = (table) =>
+  new Map(
+    Object.entries(table).flatMap(([tag, names]) => `${names}`.split(" ").map((it) => [it, /** @type {T} */ (tag)])),
+  );
