@@ -38,11 +38,36 @@ export function day(when) {
 export const isoDay = (seconds) =>
   new Date(1000 * (seconds - 60 * new Date(1000 * seconds).getTimezoneOffset())).toISOString().slice(0, 10);
 
-/** The day as its source wrote it, in the source's time zone. A year, a month or an impossible date stays as it is. @param {string} written */
+/** Seconds since 1970. Midnight counts as no time, because many systems send a date that way. @param {string} written */
+function instantOf(written) {
+  const isInstant = /T(?!00:00(:00(\.0+)?)?[Z+-])\d\d:[\d:.]+(Z|[+-]\d\d:\d\d)$/.test(written);
+  return (isInstant && Date.parse(written) / 1000) || undefined;
+}
+
+/** The reader's day of an instant, or else the day as it was written. A year, a month or an impossible date stays as it is. @param {string} written */
 export function writtenDay(written) {
   const date = written.slice(0, 10);
-  return date.length === 10 && new Date(date).toJSON()?.startsWith(date) ? day(date) : written || t("No date");
+  const isDay = date.length === 10 && new Date(date).toJSON()?.startsWith(date);
+  return isDay ? day(instantOf(written) ?? date) : written || t("No date");
 }
+
+/** In the reader's time zone, unless it was written without a zone. @param {string} written */
+export function writtenTime(written) {
+  const instant = instantOf(written);
+  if (instant) return new Date(1000 * instant).toLocaleTimeString(locale, { timeStyle: "short" });
+  return /T(?!00:00)(\d\d:\d\d)/.exec(written)?.[1];
+}
+
+/** Puts the times that the chart model wrote into a text into the reader's time zone. @param {string} text */
+export const localTimes = (text) =>
+  text.replace(
+    /\b(\d\d?)[ .](\w{2,3})[ .](\d{4}) (\d\d:\d\d) UTC([+-]\d\d:\d\d)?/g,
+    (all, date, month, year, time, offset) => {
+      const number = Number(month) || "JanFebMarAprMayJunJulAugSepOctNovDec".indexOf(month) / 3 + 1;
+      const written = `${year}-${`${number}`.padStart(2, "0")}-${date.padStart(2, "0")}T${time}:00${offset ?? "Z"}`;
+      return Date.parse(written) ? [writtenDay(written), writtenTime(written)].filter(Boolean).join(", ") : all;
+    },
+  );
 
 /** @param {string | bigint | number} minor units */
 export function money(minor, currency = "CARE", decimals = 2) {

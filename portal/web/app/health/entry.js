@@ -1,95 +1,90 @@
 // One clinical fact as a row: its name, what a reader must know about it, and where it comes from.
 
 import { h } from "../dom.js";
-import { actions, faint, link } from "../parts.js";
-import { apart, t, writtenDay } from "../texts.js";
-import { isWritten, writtenParts } from "./documents.js";
-import { flagOf, tagsOf } from "./tags.js";
+import { actions, link, onDemand } from "../parts.js";
+import { apart, localTimes, t, writtenDay } from "../texts.js";
+import { detailLine, detailsOf } from "./details.js";
+import { writtenParts } from "./documents.js";
+import { withoutRepeats } from "./plain.js";
+import { tagsOf } from "./tags.js";
 import { mayApply } from "./topics.js";
+import { readings } from "./values.js";
 
 /** @import { Child } from "../dom.js" */
-/** @import { Component, Entry, Source } from "./model.js" */
+/** @import { Entry, Source } from "./model.js" */
 /** @import { Health } from "./load.js" */
 /**
  * Without `health` there are no ledger sources, as for a file from a shared link.
- * @typedef {{ health?: Health, actionsFor?(entry: Entry): Child, isBrief?: boolean }} View `isBrief` leaves out routine details
+ * @typedef {{ health?: Health, actionsFor?(entry: Entry): Child, isCompact?: boolean }} View a compact row unfolds into the whole entry
  */
 
-const ROUTINE_DETAILS = ["coded as", "category", "type", "class", "context", "criticality"];
-
-/** When it happened, or else when it was recorded. @param {Entry} entry */
-export const dateOf = (entry) => entry.date ?? entry.sources.find((it) => it.date)?.date ?? "";
-
 /** @param {View} view @param {Entry} entry */
-export const entryRow = (view, entry) => h("li", {}, entryBody(view, entry), actions(view.actionsFor?.(entry)));
+export function entryRow(view, entry) {
+  const buttons = () => actions(view.actionsFor?.(entry));
+  if (!view.isCompact) return h("li", {}, entryBody(view, entry), buttons());
+  const notes = /^(Allergy|Medication|Flag|Consent)/.test(entry.type) ? detailsOf(entry).main.filter(isCaution) : [];
+  const summary = h(
+    "span",
+    { class: "entry" },
+    essentials(view, entry),
+    notes.map((it) => detailLine(it, "small")),
+  );
+  const rest = () => h("div", { class: "entry" }, particulars(entry, notes), dateAndSources(view, entry), buttons());
+  return h("li", {}, onDemand(summary, rest, "compact"));
+}
+
+/** @param {import("../sdk/care.js").Detail} detail */
+const isCaution = ({ key = "" }) => ["note", "modifier extension", "provision"].includes(key);
 
 /** @param {View} view @param {Entry} entry */
 export const entryBody = (view, entry) =>
-  h(
-    "div",
-    { class: "entry" },
-    h("div", { class: "entry-name" }, h("strong", { dir: "auto" }, entry.name), tagsOf(view, entry)),
-    doseOf(entry),
-    entry.reactions?.map((reaction) => h("p", {}, t("Reaction: {reaction}", { reaction }))),
-    readings(entry),
-    particulars(view, entry),
-    dateAndSources(view, entry),
-  );
+  h("div", { class: "entry" }, essentials(view, entry), particulars(entry), dateAndSources(view, entry));
+
+/** @param {View} view @param {Entry} entry */
+const essentials = (view, entry) => [
+  h("span", { class: "entry-name" }, h("strong", { dir: "auto" }, entry.name), tagsOf(view, entry)),
+  ...doseOf(entry).map((it) => h("span", { class: "dose", dir: "auto" }, it)),
+  ...(entry.shortReactions ?? entry.reactions ?? []).map((it) =>
+    h("span", {}, t("Reaction: {reaction}", { reaction: withoutRepeats(it) })),
+  ),
+  ...readings(entry),
+  ...(entry.remarks ?? []).map(
+    (it) => entry.type !== "Observation" && h("span", { class: "entry-detail", dir: "auto" }, it),
+  ),
+];
 
 /** @param {View} view @param {Entry} entry */
 function dateAndSources(view, entry) {
   const sources = sourcesOf(view, entry);
-  const separator = sources.some(Boolean) ? " · " : "";
-  return h("small", {}, entry.date && `${writtenDay(entry.date)}${separator}`, sources);
+  const isOnset = entry.details?.some((it) => it.key === "onset") && entry.type === "Condition";
+  const date = entry.date && !isOnset && `${writtenDay(entry.date)}${sources.some(Boolean) ? " · " : ""}`;
+  return h("small", {}, date, sources);
 }
 
-/** @param {string} text */
-const capitalised = (text) => text.charAt(0).toUpperCase() + text.slice(1);
-
-/** Attachments and all remaining clinical fields. @param {View} view @param {Entry} entry */
-export function particulars(view, entry) {
-  const details = entry.details?.filter(
-    (it) => !it.technical && !isWritten(entry, it) && !(view.isBrief && ROUTINE_DETAILS.includes(it.key ?? "")),
-  );
+/** Attachments and all remaining clinical fields. @param {Entry} entry @param {{ key?: string }[]} [shown] fields that are already shown */
+export function particulars(entry, shown = []) {
+  const { main, more } = detailsOf(entry);
+  const remarks = entry.type === "Observation" ? (entry.remarks ?? []) : [];
   return [
-    ...(entry.remarks ?? []).map((it) => h("p", { class: "entry-detail", dir: "auto" }, capitalised(it))),
+    ...remarks.map((it) => h("p", { class: "entry-detail", dir: "auto" }, it)),
+    ...main.filter(({ key }) => !shown.some((it) => it.key === key)).map((it) => detailLine(it)),
     ...writtenParts(entry),
-    ...(details ?? []).map(({ label, text }) =>
-      h("p", { class: "entry-detail" }, h("span", { class: "faint" }, `${label}: `), h("bdi", {}, text)),
-    ),
-    ...(entry.conflicts ?? []).map((it) => h("p", { class: "entry-detail conflict" }, it)),
-    ...(entry.flaws ?? []).map((it) => h("p", { class: "entry-detail conflict" }, it)),
+    ...[...(entry.conflicts ?? []), ...(entry.flaws ?? [])].map((it) => h("p", { class: "entry-detail conflict" }, it)),
+    more.length > 0 &&
+      h(
+        "details",
+        { class: "more-details" },
+        h("summary", {}, t("More details")),
+        more.map((it) => detailLine(it)),
+      ),
   ];
 }
 
 /** @param {Entry} entry */
 function doseOf(entry) {
-  if (entry.dose) return entry.dose.map((it) => h("p", { class: "dose", dir: "auto" }, it));
-  return (
-    entry.type === "MedicationRequest" && mayApply(entry) && !entry.isProhibition && faint(t("No dose is recorded."))
-  );
-}
-
-/** The value with the laboratory's flag and range, and the same for each component. @param {Entry} entry */
-export const readings = (entry) => [
-  reading(entry),
-  ...(entry.components ?? []).map((it) => reading(it, it.name, it.remark)),
-];
-
-/** @param {Entry | Component} measured @param {string} [name] @param {string} [remark] */
-function reading(measured, name, remark) {
-  const { value, quantity, range } = measured;
-  const flag = flagOf(measured);
-  if (!value && !flag && !name) return undefined;
-  return h(
-    "span",
-    { class: "reading" },
-    name && `${name}: `,
-    h(quantity ? "strong" : "span", { dir: "auto" }, value),
-    " ",
-    flag,
-    h("small", {}, [range && t("Reference range: {range}", { range }), remark].filter(Boolean).join(" · ")),
-  );
+  if (entry.dose) return entry.dose.map((it) => localTimes(withoutRepeats(it)));
+  const isOrder = entry.type === "MedicationRequest" && mayApply(entry) && !entry.isProhibition;
+  return isOrder ? [h("span", { class: "faint" }, t("No dose is recorded."))] : [];
 }
 
 /** Each hospital or lay author once, with a link to their newest record of the fact. @param {View} view @param {Entry} entry */

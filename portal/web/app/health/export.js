@@ -34,7 +34,8 @@ export function printable(health) {
     ...summary({ health }),
   );
   for (const anchor of whole.querySelectorAll("a")) anchor.replaceWith(...anchor.childNodes);
-  for (const notice of whole.querySelectorAll(".callout.warn details")) notice.toggleAttribute("open", true);
+  for (const notice of whole.querySelectorAll(".callout.warn details, .more-details"))
+    notice.toggleAttribute("open", true);
   return whole;
 }
 
@@ -43,7 +44,7 @@ export async function downloadSummary(health) {
   const styles = await Promise.all(STYLES.map(async (it) => (await fetch(it)).text()));
   const body = new XMLSerializer().serializeToString(printable(health));
   const head = `<meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${t("Health summary")}</title>`;
-  const style = `<style>${styles.join("")}body { padding: 1rem; } .result > summary::after { content: none; }</style>`;
+  const style = `<style>${styles.join("")}body { padding: 1rem; } summary::after { content: none; }</style>`;
   download(
     `${t("Health summary")}.html`,
     `<!DOCTYPE html><html lang="${document.documentElement.lang}">${head}${style}${body}</html>`,

@@ -58,7 +58,13 @@ export function topicLinks(base, here, more = []) {
   const links = all.map(([name, title]) =>
     h("a", { href: name ? `${base}/${name}` : base, "aria-current": name === here && "page" }, title),
   );
-  return h("nav", { class: "topics", "aria-label": t("Topics") }, links);
+  const topics = h("nav", { class: "topics", "aria-label": t("Topics") }, links);
+  // On a phone the topics are one row that scrolls.
+  new ResizeObserver(() => {
+    const current = links.find((it) => it.ariaCurrent);
+    if (current) topics.scrollLeft = current.offsetLeft - (topics.clientWidth - current.clientWidth) / 2;
+  }).observe(topics);
+  return topics;
 }
 
 /** An unknown topic gives the summary. @param {ChartView} view @param {string} base @param {string} topic @returns {Child[]} */

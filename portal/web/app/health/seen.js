@@ -2,6 +2,7 @@
 
 import { readPrivate, updatePrivate } from "../private-store.js";
 import { resultsOf } from "./topics.js";
+import { isRecent } from "./values.js";
 
 /** @import { Entry } from "./model.js" */
 /** @import { Health } from "./load.js" */
@@ -23,7 +24,9 @@ function marksOf({ chart, records, me }) {
 export async function newResults(health) {
   const marks = marksOf(health);
   const seen = new Set(marks.size ? await readPrivate(health.me, NAME) : []);
-  return ({ sources }) => sources.every(({ record }) => marks.has(record) && !seen.has(marks.get(record)));
+  return (entry) =>
+    isRecent(entry, health.me.now()) &&
+    entry.sources.every(({ record }) => marks.has(record) && !seen.has(marks.get(record)));
 }
 
 /** @param {Health} health */

@@ -5,7 +5,8 @@ import { faint, link, panel, rows } from "../parts.js";
 import { t } from "../texts.js";
 import { entryRow } from "./entry.js";
 import { alerts, missing, sources, unstructured } from "./notices.js";
-import { byUrgency, isCritical, isReport, seriesRow } from "./results.js";
+import { byUrgency, isAnswer, isCritical, isReport } from "./results.js";
+import { seriesRow } from "./series.js";
 import { currentOf, medicationsOf, TOPICS } from "./topics.js";
 
 /** @import { Child } from "../dom.js" */
@@ -21,9 +22,9 @@ export const wholeList = (view, entries, none = "") => rows(entries, (it) => ent
 /** An empty list does not mean that there is no allergy. */
 export const noAllergies = () => t("No current allergy is recorded. That does not rule one out.");
 
-/** @param {ChartView} full @param {string} [base] the address below which the topics have their pages; without it, all tests are listed */
+/** @param {ChartView} full @param {string} [base] the address below which the topics have their pages; without it, nothing is folded and all tests are listed */
 export function summary(full, base) {
-  const [view, { health }] = [{ ...full, isBrief: true }, full];
+  const [view, { health }] = [{ ...full, isCompact: base !== undefined }, full];
   const { chart } = health;
   const topic = (/** @type {string} */ name, /** @type {Child[]} */ ...content) =>
     panel({ ...TOPICS[name], more: base && link(`${base}/${name}`, t("Show all")) }, ...content);
@@ -38,27 +39,26 @@ export function summary(full, base) {
       wholeList(view, currentOf(chart.allergies), noAllergies()),
       mention(t("Inactive allergies"), inactive),
     ),
+    optional("file", t("Advance directives"), chart.directives),
+  ];
+  const second = [
     topic(
       "medications",
       wholeList(view, current, t("No current medication is in the available records.")),
       mention(t("Dispensed or given"), supplied),
     ),
-  ];
-  const second = [
-    optional("file", t("Advance directives"), chart.directives),
     topic(
       "conditions",
       wholeList(view, currentOf(chart.problems), t("No current condition is in the available records.")),
     ),
+  ];
+  const third = [
     topic("results", recentResults(view, base ? RECENT_RESULTS : Number.POSITIVE_INFINITY)),
     optional("pulse", t("Implants and devices"), currentOf(chart.devices)),
   ];
-  const columns = h(
-    "div",
-    { class: "panels" },
-    [first, second].map((it) => h("div", { class: "stack" }, it)),
-  );
-  return [alerts(health), missing(health), unstructured(health), columns, sources(health)];
+  const parts = [first, second, third].map((it) => h("div", { class: "stack" }, it));
+  const columns = h("div", { class: base ? "summary compact" : "summary" }, h("div", {}, parts));
+  return [alerts(health), missing(health), columns, unstructured(health), sources(health)];
 }
 
 /** @param {string} label @param {Entry[]} entries */
@@ -69,7 +69,9 @@ const mention = (label, entries) =>
 function recentResults(view, most) {
   const { results, vitalSigns } = view.health.chart;
   const all = byUrgency([...results, ...vitalSigns]);
-  const valued = all.filter((it) => !isReport(it) || isCritical(it) || it.latest[0].value);
+  const valued = all
+    .filter((it) => !isReport(it) || isCritical(it) || it.latest[0].value)
+    .sort((a, b) => Number(isAnswer(a)) - Number(isAnswer(b)));
   const shown = valued.filter((it, at) => at < most || isCritical(it));
   return [
     rows(shown, (it) => seriesRow(view, it), all.length ? "" : t("No results are recorded."), shown.length),

@@ -24,6 +24,7 @@ export const tagsOf = ({ health }, entry) => [
 
 /** @param {Entry} entry */
 const cautions = (entry) => [
+  entry.isUrgent && tag(t("Urgent"), "warn"),
   entry.isHighRisk && tag(t("High risk"), "danger"),
   entry.conflicts && tag(t("Records disagree"), "warn"),
   entry.isProposal && tag(t("Only proposed"), "warn"),
@@ -40,10 +41,11 @@ function statusTag(entry) {
   return !ROUTINE_STATUSES.includes(entry.statusCode) && tag(entry.status, "warn");
 }
 
-/** A value without a mark looks normal, so one that could not be compared with its range says so. @param {Entry | Component} measured */
-export function flagOf({ flag, critical, isAbnormal, outsideRange, quantity, range, bounds }) {
-  if (flag) return tag(flag, critical ? "danger" : isAbnormal ? "warn" : "plain");
-  if (outsideRange) return tag(outsideRange === "above" ? t("Above range") : t("Below range"), "warn");
+/** A value without a mark looks normal, so one that could not be compared with its range says so. @param {Entry | Component} measured @param {string} [name] of a component */
+export function flagOf({ flag, critical, isAbnormal, outsideRange, quantity, range, bounds }, name) {
+  const named = (/** @type {string} */ text) => (name ? `${name}: ${text}` : text);
+  if (flag) return tag(named(flag), critical ? "danger" : isAbnormal ? "warn" : "plain");
+  if (outsideRange) return tag(named(outsideRange === "above" ? t("Above range") : t("Below range")), "warn");
   const isCompared = !quantity?.comparator && (bounds.low ?? bounds.high) !== undefined;
   return quantity && range && !isCompared && tag(t("Not compared with the range"), "plain");
 }

@@ -6,10 +6,11 @@ import { noteText, plainText } from "../files.js";
 import { actions, deferred, faint, link, onDemand, panel, rows } from "../parts.js";
 import { t, writtenDay } from "../texts.js";
 import { contentsOf } from "./contents.js";
-import { dateOf, entryBody, entryRow, recordAddress } from "./entry.js";
+import { entryBody, entryRow, recordAddress } from "./entry.js";
 import { healthOf } from "./load.js";
 import { missing } from "./notices.js";
 import { allEntries, TOPICS } from "./topics.js";
+import { dateOf } from "./values.js";
 
 /** @import { Child } from "../dom.js" */
 /** @import { Entry } from "./model.js" */
@@ -91,7 +92,7 @@ const visitItem = (view, visit, notes, others) => ({
 });
 
 /** @param {ChartView} view @param {Entry} note */
-const noteBody = (view, note) => [entryBody({ ...view, isBrief: true }, note), actions(view.actionsFor?.(note))];
+const noteBody = (view, note) => [entryBody(view, note), actions(view.actionsFor?.(note))];
 
 /** @param {Entry} note */
 const hasText = ({ attachments }) => attachments?.some((it) => it.text) ?? true;

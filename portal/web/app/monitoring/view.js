@@ -94,7 +94,7 @@ function measureCard(measure) {
     label,
     h("p", { class: "figure" }, shown(last), h("small", {}, timeOf(last.at))),
     points.length > 1 && [
-      graph({ label, unit, points }),
+      graph({ label, lines: [{ unit, points: points.toSorted((a, b) => a.at - b.at) }] }),
       facts([
         [t("Lowest"), shown(sorted[0])],
         [t("Highest"), shown(sorted[sorted.length - 1])],

@@ -1,0 +1,59 @@
+// The layout of each kind of entry: which fields stand beside its name, and which are one tap away.
+
+import { h } from "../dom.js";
+import { localTimes, t } from "../texts.js";
+import { isWritten } from "./documents.js";
+import { withoutRepeats } from "./plain.js";
+
+/** @import { Detail } from "../sdk/care.js" */
+/** @import { Entry } from "./model.js" */
+
+/** These can change what any entry means. */
+const ALWAYS = ["modifier extension", "status reason", "data absent reason", "note", "comment", "text"];
+/** The keys of the fields that a reader comes for, in their order. A kind that is not listed shows all of its fields. @type {[RegExp, string[]][]} */
+const LAYOUTS = [
+  [/^Medication/, ["reason", "period", "quantity", "is subpotent"]],
+  [/^AllergyIntolerance/, ["last occurrence"]],
+  [/^Condition/, ["severity", "stage", "site", "onset", "ended"]],
+  [/^(Observation|DiagnosticReport)/, ["site", "specimen", "method", "focus", "conclusion code"]],
+  [/^Immunization$/, ["is subpotent", "subpotent reason", "reaction", "occurrence"]],
+  [/^Procedure/, ["reason", "site", "outcome", "complication", "follow up"]],
+  [/^Encounter/, ["reason", "diagnosis", "location", "service type"]],
+  [/^(Composition|DocumentReference|Media)/, ["description"]],
+  [/^Appointment/, ["start", "reason", "patient instruction", "cancelation reason"]],
+  [/^ServiceRequest/, ["reason", "site", "patient instruction", "occurrence"]],
+  [/^RelatedPerson/, ["telecom"]],
+];
+/** These say how the source stored the entry. */
+const BOOKKEEPING = ["coded as", "category", "class", "identifier", "status", "clinical status"];
+/** These are no facts about the patient, and are left to the record's source data. */
+const NOT_CLINICAL = ["narrative link", "copyright"];
+const SAYS_NOTHING =
+  /^(not in this chart|nicht in dieser Akte|code 0|–)$|^(why there is no value|Grund für den fehlenden Wert): [^,]*$/i;
+
+/** Every field is in one of the two lists. @param {Entry} entry */
+export function detailsOf(entry) {
+  const all = (entry.details ?? [])
+    .filter((it) => !it.technical && !NOT_CLINICAL.includes(it.key ?? "") && !isWritten(entry, it))
+    .map((it) => ({ ...it, text: localTimes(withoutRepeats(it.text, it.label)) }))
+    .filter((it) => it.text.toLowerCase() !== entry.name.toLowerCase());
+  const layout = LAYOUTS.find(([types]) => types.test(entry.type))?.[1];
+  const order = [...(layout ?? []), ...ALWAYS];
+  const isMain = (/** @type {Detail} */ { key = "", text }) =>
+    (layout ? order.includes(key) : !BOOKKEEPING.includes(key)) && !SAYS_NOTHING.test(text);
+  const place = (/** @type {Detail} */ it) => order.indexOf(it.key ?? "");
+  const reactions = entry.shortReactions
+    ? (entry.reactions ?? []).filter((it, at) => it !== entry.shortReactions?.[at])
+    : [];
+  return {
+    main: all.filter(isMain).sort((a, b) => place(a) - place(b)),
+    more: [
+      ...reactions.map((it) => ({ label: t("Reaction in full"), text: localTimes(withoutRepeats(it)) })),
+      ...all.filter((it) => !isMain(it)),
+    ],
+  };
+}
+
+/** @param {Detail} detail @param {"p" | "small"} [tag] */
+export const detailLine = ({ label, text }, tag = "p") =>
+  h(tag, { class: "entry-detail" }, h("span", { class: "faint" }, `${label}: `), h("bdi", {}, text));

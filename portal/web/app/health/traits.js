@@ -1,0 +1,74 @@
+// What the pages need from an entry's FHIR resource, as plain data.
+
+import { at, items, texts, word } from "../../../../sdk/javascript/src/care/values.js";
+import { narrativeLayout, sectionsOf } from "../letters/read.js";
+import { encounterOf, isDenial, isProhibition, resourceOf } from "../sdk/care.js";
+import { t } from "../texts.js";
+import { said } from "../words.js";
+
+/** @import { Entry, Fhir } from "../sdk/care.js" */
+
+const DAY_MS = 86_400_000;
+/** @type {Record<string, number>} */
+const DAYS = { d: 1, day: 1, wk: 7, week: 7, mo: 31, month: 31 };
+/** A course may begin this long after it was ordered. */
+const START_DELAY_DAYS = 30;
+const SEVERITIES = { mild: t("mild"), moderate: t("moderate"), severe: t("severe") };
+
+/** @param {Entry} entry */
+export function traitsOf(entry) {
+  const resource = resourceOf(entry);
+  return {
+    /** The status as FHIR codes it, in any language. */
+    statusCode: `${resource.status ?? resource.clinicalStatus?.coding?.[0]?.code}`,
+    isConfirmed: /"confirmed"/.test(JSON.stringify(resource.verificationStatus ?? "")),
+    isHighRisk: resource.criticality === "high",
+    isUrgent: ["urgent", "asap", "stat"].includes(resource.priority),
+    isProposal: ["proposal", "option"].includes(resource.intent),
+    isDenial: entry.type !== "Observation" && isDenial(entry),
+    isProhibition: isProhibition(entry),
+    isAnswer: texts(resource, "category.coding.code").some((it) => /^(social-history|survey|sdoh)$/.test(it)),
+    sections: entry.type === "Composition" ? sectionsOf(resource) : undefined,
+    narrative: entry.details?.some((it) => it.key === "text") ? narrativeLayout(resource.text) : undefined,
+    shortReactions: entry.reactions && shortReactions(resource),
+    visit: encounterOf(entry),
+    courseEnd: entry.type.startsWith("Medication") ? courseEnd(resource) : undefined,
+    /** @type {unknown} */
+    validUntil: resource.dispenseRequest?.validityPeriod?.end,
+  };
+}
+
+/** Empty if the source gives only a code. @param {Fhir} concept */
+export const nameOf = (concept) =>
+  [word(concept?.text), ...texts(concept, "coding.display")].find((it) => it.trim())?.trim() ?? "";
+
+/** `Hives (severe)`. Nothing if a part has only a code, or a modifier. @param {Fhir} allergy */
+function shortReactions(allergy) {
+  const reactions = items(allergy.reaction);
+  const isPlain = (/** @type {Fhir} */ it) =>
+    typeof it === "object" &&
+    !it?.modifierExtension &&
+    at(it, "manifestation").every((sign) => !sign?.coding || nameOf(sign));
+  if (!reactions.every(isPlain)) return undefined;
+  const substances = new Set(reactions.map((it) => nameOf(it?.substance)));
+  return reactions.map((it) => {
+    const signs = [...at(it, "manifestation").map(nameOf), word(it?.description), ...texts(it, "note.text")];
+    const distinct = new Map(signs.filter(Boolean).map((sign) => [sign.toLowerCase(), sign]));
+    const about = [said(SEVERITIES, word(it?.severity)), substances.size > 1 && nameOf(it?.substance)].filter(Boolean);
+    return ([...distinct.values()].join(", ") || t("not described")) + (about.length ? ` (${about.join(", ")})` : "");
+  });
+}
+
+/** When a medication ends, if every step has an end or a length. A length counts from the day of the order. @param {Fhir} resource @returns {unknown} */
+function courseEnd(resource) {
+  const steps = [resource.dosageInstruction ?? resource.dosage ?? []].flat().map((it) => it?.timing?.repeat ?? {});
+  if (resource.effectivePeriod?.end || !steps.length) return resource.effectivePeriod?.end;
+  const ends = steps.map((it) => it.boundsPeriod?.end);
+  if (ends.every(Boolean)) return ends.sort().at(-1);
+  const days = steps.reduce(
+    (sum, { boundsDuration: it }) => sum + it?.value * DAYS[`${it?.code ?? it?.unit}`.replace(/s$/, "")],
+    0,
+  );
+  const start = `${resource.authoredOn ?? resource.effectivePeriod?.start}`;
+  return start.length >= 10 && new Date(Date.parse(start) + (days + START_DELAY_DAYS) * DAY_MS).toJSON();
+}
