@@ -1,98 +1,128 @@
-// Finds the records that mention a subject which a patient wants to hide.
+// Finds the records about a subject which a patient wants to hide, and those that arrive later.
 
-import { PROFILE } from "../chart.js";
+import { isMessage, PROFILE } from "../chart.js";
+import { plainText } from "../files.js";
 import { readPrivate, updatePrivate } from "../private-store.js";
 import { passagesOf, plain } from "../search.js";
-import { t } from "../texts.js";
+import { codingsIn, isAbout, isClassified, SUBJECTS } from "./classes.js";
 import { contentsOf } from "./contents.js";
 import { allEntries } from "./topics.js";
 
 /** @import { Entry } from "./model.js" */
 /** @import { Listed } from "../sdk.js" */
 /** @import { Health } from "./load.js" */
-/** @typedef {{ words: string[], reviewed: string[] }} Watched `reviewed` marks the matches that the patient chose to leave visible */
+/** @typedef {{ words: string[], subjects?: string[] }} Wanted `subjects` are keys of `SUBJECTS` */
+/** @typedef {Wanted & { reviewed: string[], automatic?: Wanted }} Watched `reviewed` marks the matches that were decided on; `automatic` is hidden without asking */
 
 const NAME = "hidden-subjects";
 const WORDS_MAX = 500;
 const REVIEWED_MAX = 2000;
 /** A shorter word must stand alone, so that "HIV" does not find "hives". */
 const WORD_PART_MIN = 5;
+/** The kinds of entries that reveal a subject by themselves. */
+const TELLING = /^(Condition|Medication|Procedure)/;
 
-/** Search words in English and German, and each subject's name. They are a starting point, not a classification. @type {[string, string][]} */
-export const COMMON_SUBJECTS = [
-  [
-    "psych, depress, anxiety, angst, bipolar, schizo, suicid, suizid, panic, panik, ptsd, ptbs, adhd, adhs, anorexi, bulimi, phq, sertralin, fluoxetin, citalopram, venlafaxin, mirtazapin, lithium, quetiapin, olanzapin, risperidon",
-    t("Mental health"),
-  ],
-  [
-    "sexual, sexuell, pregnan, schwanger, abort, miscarriage, fehlgeburt, contracept, kontrazept, verhütung, infertil, hiv, aids, chlamyd, gonorrh, syphilis, genital, levonorgestrel, ethinyl, tenofovir, sildenafil",
-    t("Sexual and reproductive health"),
-  ],
-  [
-    "alcohol, alkohol, addict, drug abuse, misuse, substance use, drogen, entzug, overdose, überdosis, cannabis, cocaine, kokain, heroin, methadon, buprenorphin, naltrexon",
-    t("Alcohol and drugs"),
-  ],
-];
+/** Tests for codes, texts and entries. A diagnosis or drug that matches lends them its own codes and name. @param {Health} health @param {Wanted} wanted */
+function testsFor({ chart }, { words, subjects = [] }) {
+  const tables = subjects.flatMap((it) => SUBJECTS[it] ?? []);
+  const own = [...words, ...tables.flatMap((it) => it.words.split(", "))];
+  const isCoded = (/** @type {import("./classes.js").Coding} */ code) => tables.some((it) => isAbout(it, code));
+  const named = patternOf(own);
+  const standing = [...chart.problems, ...chart.medications].filter(
+    (it) => it.codes?.some(isCoded) || named.test(plain(it.name)),
+  );
+  const [pattern, codes] = [patternOf([...own, ...standing.map((it) => it.name)]), new Set(standing.flatMap(codesOf))];
+  const mentions = (/** @type {string} */ text) => pattern.test(plain(text));
+  const matches = (/** @type {Entry} */ it) =>
+    it.codes?.some(isCoded) || codesOf(it).some((code) => codes.has(code)) || textsOf(it).some(mentions);
+  return { isCoded, mentions, matches };
+}
 
 /**
- * The visible records that mention one of the words, or have an entry with the code of an entry that is named so.
- * `unsearched` are those with content that cannot be searched.
- * @param {Health} health @param {string[]} words
+ * `found` are the visible records about the subject, and `unsearched` those with content that cannot be searched.
+ * `unclassified` has the names of the diagnoses, drugs and procedures of other records whose codes cannot rule the subject out.
+ * @param {Health} health @param {Wanted} wanted
  */
-export async function recordsAbout(health, words) {
-  const pattern = patternOf(words);
-  const mentions = (/** @type {string} */ text) => pattern.test(plain(text));
-  const entries = allEntries(health.chart);
-  const standing = [...health.chart.problems, ...health.chart.medications];
-  const codes = new Set(standing.filter((it) => mentions(it.name)).flatMap(codesOf));
-  const linked = recordsOf(
-    entries.filter((it) => codesOf(it).some((code) => codes.has(code)) || textsOf(it).some(mentions)),
+export async function recordsAbout(health, wanted) {
+  const [{ isCoded, mentions, matches }, entries] = [testsFor(health, wanted), allEntries(health.chart)];
+  const linked = namesByRecord(entries.filter(matches));
+  const withMedia = namesByRecord(entries.filter((it) => it.attachments?.some(({ text, absent }) => !text && !absent)));
+  const unknown = namesByRecord(
+    entries.filter((it) => TELLING.test(it.type) && !it.isDenial && !it.codes?.some(isClassified)),
   );
-  const withMedia = recordsOf(entries.filter((it) => it.attachments?.some(({ text, absent }) => !text && !absent)));
   const visible = health.records.filter((it) => !it.hidden && it.status === "active" && it.card?.kind !== PROFILE);
   const others = await contentsOf(
     health.me,
     visible.filter((it) => ["message", "appointment"].includes(it.card?.kind ?? "")),
   );
-  /** @type {{ found: Listed[], unsearched: Listed[] }} */
-  const result = { found: [], unsearched: [] };
+  /** @type {{ found: Listed[], unsearched: Listed[], unclassified: Map<Listed, string[]> }} */
+  const result = { found: [], unsearched: [], unclassified: new Map() };
   for (const record of visible) {
-    const passages = passagesOf((health.contents.get(record.id) ?? others.get(record.id))?.content);
+    const content = (health.contents.get(record.id) ?? others.get(record.id))?.content;
+    const [passages, names] = [passagesOf(content), unknown.get(record.id)];
     if (
       linked.has(record.id) ||
+      (wanted.subjects?.length && content && codingsIn(plainText(content) ?? "").some(isCoded)) ||
       [record.card?.title ?? "", record.card?.source ?? "", ...(passages ?? [])].some(mentions)
     )
       result.found.push(record);
     else if (!passages || withMedia.has(record.id)) result.unsearched.push(record);
+    else if (names && wanted.subjects?.length) result.unclassified.set(record, [...names]);
   }
   return result;
 }
 
-/** Remembers a subject, to point out later records about it. @param {Health} health @param {string[]} words @param {Listed[]} leftVisible */
-export const watchSubject = ({ me }, words, leftVisible) =>
+/** @param {Wanted | undefined} one @param {Wanted} other @returns {Wanted} */
+const union = (one, other) => ({
+  words: [...new Set([...(one?.words ?? []), ...other.words])].slice(-WORDS_MAX),
+  subjects: [...new Set([...(one?.subjects ?? []), ...(other.subjects ?? [])])],
+});
+
+/** Remembers a subject for later records. @param {Health} health @param {Wanted} wanted @param {Listed[]} reviewed @param {boolean} [isAutomatic] */
+export const watchSubject = ({ me }, wanted, reviewed, isAutomatic) =>
   updatePrivate(me, NAME, (/** @type {Watched | undefined} */ old) => ({
-    words: [...new Set([...(old?.words ?? []), ...words])].slice(-WORDS_MAX),
-    reviewed: [...new Set([...(old?.reviewed ?? []), ...leftVisible.map(markOf)])].slice(-REVIEWED_MAX),
+    ...union(old, wanted),
+    automatic: isAutomatic ? union(old?.automatic, wanted) : old?.automatic,
+    reviewed: [...new Set([...(old?.reviewed ?? []), ...reviewed.map(markOf)])].slice(-REVIEWED_MAX),
   }));
 
 /** @param {Health} health */
 export const stopWatching = ({ me }) => updatePrivate(me, NAME, () => undefined);
 
-/** The remembered words, and the visible records about them that the patient has not reviewed. @param {Health} health */
+/** What is remembered, and the visible records about it that nobody has decided on. @param {Health} health */
 export async function unreviewed(health) {
   /** @type {Watched | undefined} */
-  const watched = health.records.some((it) => it.hidden) ? await readPrivate(health.me, NAME) : undefined;
-  if (!watched?.words.length) return { words: [], found: [] };
-  const [{ found }, reviewed] = [await recordsAbout(health, watched.words), new Set(watched.reviewed)];
-  return { words: watched.words, found: found.filter((it) => !reviewed.has(markOf(it))) };
+  const watched = await readPrivate(health.me, NAME);
+  if (!watched) return { found: [] };
+  const [{ found }, reviewed] = [await recordsAbout(health, watched), new Set(watched.reviewed)];
+  return { watched, found: found.filter((it) => !reviewed.has(markOf(it))) };
+}
+
+/**
+ * Hides later records if the patient has asked for that. A record is left for review if it is a message or their own,
+ * or if doctors would lose an allergy, a critical result, a correction, or a drug or diagnosis of another subject.
+ * @param {Health} health
+ */
+export async function hideLater(health) {
+  const { watched, found } = await unreviewed(health);
+  if (!watched?.automatic || !found.length) return { hidden: [], left: found };
+  const { matches } = testsFor(health, watched.automatic);
+  const isNeeded = (/** @type {Entry} */ it) =>
+    /^(Allergy|Flag)/.test(it.type) || it.critical || it.conflicts || (TELLING.test(it.type) && !matches(it));
+  const needed = namesByRecord(allEntries(health.chart).filter(isNeeded));
+  const about = new Set((await recordsAbout(health, watched.automatic)).found);
+  const hidden = found.filter((it) => about.has(it) && !needed.has(it.id) && !isMessage(it) && it.author !== it.owner);
+  for (const record of hidden) await health.me.person.records.hide(record);
+  // A record that the patient unhides later is not hidden again.
+  await watchSubject(health, { words: [] }, hidden);
+  return { hidden, left: found.filter((it) => !hidden.includes(it)) };
 }
 
 /** @param {string[]} words */
 function patternOf(words) {
   const escaped = words.map((it) => plain(it).replace(/[\\^$.*+?()[\]{}|/]/g, "\\$&"));
-  return new RegExp(
-    escaped.map((it) => (/^\w+$/.test(it) && it.length < WORD_PART_MIN ? `\\b${it}(?![a-z])` : it)).join("|"),
-  );
+  const parts = escaped.map((it) => (/^\w+$/.test(it) && it.length < WORD_PART_MIN ? `\\b${it}(?![a-z])` : it));
+  return new RegExp(parts.join("|") || "(?!)");
 }
 
 /** @param {Listed} record */
@@ -108,4 +138,10 @@ const textsOf = ({ name, details = [], attachments = [] }) => [
 ];
 
 /** @param {Entry[]} entries */
-const recordsOf = (entries) => new Set(entries.flatMap((it) => it.sources.map(({ record }) => record)));
+function namesByRecord(entries) {
+  /** @type {Map<string, Set<string>>} */
+  const names = new Map();
+  for (const { name, sources } of entries)
+    for (const { record } of sources) names.set(record, (names.get(record) ?? new Set()).add(name));
+  return names;
+}

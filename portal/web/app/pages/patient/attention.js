@@ -8,7 +8,7 @@ import { given, termsOf } from "../../grant.js";
 import { gapsIn } from "../../health/notices.js";
 import { byUrgency, isCritical, isCriticalSince } from "../../health/results.js";
 import { newResults } from "../../health/seen.js";
-import { unreviewed } from "../../health/subjects.js";
+import { hideLater } from "../../health/subjects.js";
 import { resultsOf } from "../../health/topics.js";
 import { confirmationNotice } from "../../identity/status.js";
 import { unreadMessages } from "../../messages/unread.js";
@@ -117,13 +117,18 @@ async function bills({ me }) {
 
 /** @param {Health} health */
 async function hiddenSubjects(health) {
-  const { found } = await unreviewed(health);
-  return (
-    found.length > 0 &&
-    item("hidden", link("#/privacy", t("A subject that you hid appears in visible records")), [
-      t("Records to review: {count}", { count: found.length }),
-    ])
-  );
+  const { hidden, left } = await hideLater(health);
+  const line = (/** @type {string} */ title, /** @type {string} */ count) =>
+    item("hidden", link("#/privacy", title), [count]);
+  return [
+    hidden.length > 0 &&
+      line(t("New records about a hidden subject were hidden"), t("Records hidden: {count}", { count: hidden.length })),
+    left.length > 0 &&
+      line(
+        t("A subject that you hid appears in visible records"),
+        t("Records to review: {count}", { count: left.length }),
+      ),
+  ].filter((it) => it !== false);
 }
 
 /** Anybody can ask, so the row says what they are, and where. @param {Session} me @param {Grant} asked */

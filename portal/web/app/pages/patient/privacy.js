@@ -4,7 +4,7 @@ import { recordDay, titleOf } from "../../chart.js";
 import { filled, h } from "../../dom.js";
 import { box, button, choice, field, form, typedIn } from "../../forms.js";
 import { healthOf, healthWith } from "../../health/load.js";
-import { COMMON_SUBJECTS, recordsAbout, stopWatching, unreviewed, watchSubject } from "../../health/subjects.js";
+import { recordsAbout, stopWatching, unreviewed, watchSubject } from "../../health/subjects.js";
 import { summary } from "../../health/summary.js";
 import { allEntries, mayApply } from "../../health/topics.js";
 import { actions, callout, card, deferred, faint, link, row, rows } from "../../parts.js";
@@ -16,15 +16,22 @@ import { Mistake } from "../../trouble.js";
 /** @import { Health } from "../../health/load.js" */
 /** @import { Chart } from "../../health/model.js" */
 /** @import { Listed } from "../../sdk.js" */
-/** @typedef {{ words: string[], found: Listed[], unsearched?: Listed[] }} Matches */
+/** @import { Wanted } from "../../health/subjects.js" */
+/** @typedef {{ wanted: Wanted, found: Listed[], unsearched?: Listed[], unclassified?: Map<Listed, string[]> }} Matches */
+
+const NAMES = {
+  mental: t("Mental health"),
+  sexual: t("Sexual and reproductive health"),
+  substances: t("Alcohol and drugs"),
+};
 
 /** @param {import("../../session.js").Session} me */
 export async function page(me) {
   const health = await healthOf(me, me.id);
   const [selection, preview] = [h("div", { class: "stack" }), h("div", { class: "stack preview" })];
   const select = (/** @type {Matches} */ matches) => filled(selection, hidingForm(health, matches, preview));
-  const watched = await unreviewed(health);
-  if (watched.found.length) select(watched);
+  const { watched, found } = await unreviewed(health);
+  if (found.length) select({ wanted: { words: [] }, found });
   else filled(preview, ...summary({ health: await healthWith(health, (it) => !it.hidden) }));
   const hidden = health.records.filter((it) => it.hidden);
   const stop = button(t("Stop checking new records"), () => stopWatching(health).then(() => go(t("Saved."))));
@@ -35,11 +42,18 @@ export async function page(me) {
         t("Hidden records are visible only to you, even in an emergency. Clinicians are not told that they exist."),
       ),
       card(t("Choose a subject"), subjectForm(health, select), selection),
-      hidden.length > 0 &&
+      (hidden.length > 0 || watched) &&
         card(
           t("Hidden records"),
           rows(hidden, (it) => hiddenRow(health, it), ""),
-          watched.words.length > 0 && actions(stop),
+          watched && [
+            faint(
+              watched.automatic
+                ? laterRecords()
+                : t("Later records are not hidden automatically, but Home points them out."),
+            ),
+            actions(stop),
+          ],
         ),
       h("h2", {}, t("What a doctor would see")),
       faint(t("This is their summary. They can also open every document and message that is not hidden.")),
@@ -52,8 +66,8 @@ export async function page(me) {
 function subjectForm(health, select) {
   const own = [...new Set([...health.chart.problems, ...health.chart.medications].map((it) => it.name))].sort();
   const subjects = [
-    ...COMMON_SUBJECTS.map(([words, name]) => ({ name, words: words.split(", ") })),
-    ...own.map((name) => ({ name, words: [name.replace(/ \(.*\)$/, "")] })),
+    ...Object.entries(NAMES).map(([key, name]) => ({ name, words: [], subjects: [key] })),
+    ...own.map((name) => ({ name, words: [name.replace(/ \(.*\)$/, "")], subjects: [] })),
   ];
   /** @type {[string, string][]} */
   const options = subjects.map(({ name }, at) => [`${at}`, name]);
@@ -62,45 +76,50 @@ function subjectForm(health, select) {
     field(t("Your own search words"), "words", { required: false, maxlength: 300 }, t("Separate them with commas.")),
   ];
   return form(fields, t("Find records"), async (typed) => {
-    const words = [
-      ...(subjects[Number(typed.text("subject"))]?.words ?? []),
-      ...typed.text("words").split(/\s*,\s*/),
-    ].filter(Boolean);
-    if (!words.length) throw new Mistake(t("Choose a subject or enter a search word."));
-    select({ words, ...(await recordsAbout(health, words)) });
+    const chosen = subjects[Number(typed.text("subject"))];
+    const words = [...(chosen?.words ?? []), ...typed.text("words").split(/\s*,\s*/)].filter(Boolean);
+    if (!chosen && !words.length) throw new Mistake(t("Choose a subject or enter a search word."));
+    const wanted = { words, subjects: chosen?.subjects };
+    select({ wanted, ...(await recordsAbout(health, wanted)) });
   });
 }
 
+const laterRecords = () =>
+  t(
+    "A later record is hidden the next time you open Home. Until then, clinicians can read it. If it also has something that they need, such as an allergy, you are asked first.",
+  );
+
 /** @param {Health} health @param {Matches} matches @param {HTMLElement} preview */
-function hidingForm(health, { words, found, unsearched = [] }, preview) {
+function hidingForm(health, { wanted, found, unsearched = [], unclassified = new Map() }, preview) {
+  const label = (/** @type {Listed} */ it) =>
+    [apart(titleOf(it)), day(recordDay(it)), unclassified.get(it)?.map(apart).join(", ")].filter(Boolean).join(" · ");
   const boxes = (/** @type {string} */ legend, /** @type {Listed[]} */ records, checked = false) =>
     records.length > 0 &&
     h(
       "fieldset",
       { class: "stack" },
       h("legend", {}, legend),
-      records.map((it) => box(`${apart(titleOf(it))} · ${day(recordDay(it))}`, it.id, checked)),
+      records.map((it) => box(label(it), it.id, checked)),
     );
   const consequences = h("div", { class: "stack" });
+  const isNewSubject = wanted.words.length > 0 || Boolean(wanted.subjects?.length);
   const fields = [
     boxes(t("Records that mention this subject"), found, true) ||
-      callout("plain", t("No visible record mentions this subject.")),
+      callout("plain", t("No code or word of this subject was found in a visible record.")),
+    boxes(t("Entries that could not be classified. Check them yourself"), [...unclassified.keys()]),
     boxes(t("Scans and other files that could not be searched"), unsearched),
     faint(
       t(
-        "The search can miss other wording, so check the preview. Later records are not hidden automatically, but Home points them out.",
+        "The search uses diagnosis codes, drug classes, privacy labels and words. It can miss other wording, so check the preview.",
       ),
     ),
+    isNewSubject && [box(t("Also hide later records about this subject"), "later", true), faint(laterRecords())],
     consequences,
   ];
   const whole = form(fields, t("Hide the selected records"), async (typed) => {
-    const chosen = [...found, ...unsearched].filter((it) => typed.has(it.id));
-    await watchSubject(
-      health,
-      words,
-      found.filter((it) => !typed.has(it.id)),
-    );
+    const chosen = [...found, ...unclassified.keys(), ...unsearched].filter((it) => typed.has(it.id));
     for (const record of chosen) await health.me.person.records.hide(record);
+    await watchSubject(health, wanted, found, typed.has("later"));
     go(t("Records hidden: {count}", { count: chosen.length }));
   });
   const update = () => showPreview(health, typedIn(whole), preview, consequences);

@@ -1,0 +1,41 @@
+// The codes that reveal a subject which a patient wants to hide.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { codingsIn, isAbout, isClassified, SUBJECTS } from "../web/app/health/classes.js";
+
+const ICD = "http://hl7.org/fhir/sid/icd-10-cm";
+const subjectsOf = (system, code) => Object.keys(SUBJECTS).filter((it) => isAbout(SUBJECTS[it], { system, code }));
+
+test("a code is classified by its chapter or class", () => {
+  for (const [system, code, ...subjects] of [
+    [ICD, "F43.10", "mental"],
+    ["http://fhir.de/CodeSystem/bfarm/icd-10-gm", "f42.9", "mental"],
+    ["urn:oid:2.16.840.1.113883.6.90", "F1120", "substances"],
+    [undefined, "B20", "sexual"],
+    ["http://hl7.org/fhir/sid/icd-9-cm", "309.81", "mental"],
+    ["http://www.whocc.no/atc", "N05AX12", "mental"],
+    ["http://fhir.de/CodeSystem/bfarm/atc", "N07BC02", "substances"],
+    ["http://snomed.info/sct", "47505003", "mental"],
+    ["http://terminology.hl7.org/CodeSystem/v3-ActCode", "ETH", "substances"],
+    [ICD, "I10"],
+    ["http://snomed.info/sct", "4750500"],
+    ["https://hospital.example/codes", "F43"],
+  ])
+    assert.deepEqual(subjectsOf(system, code), subjects, code);
+});
+
+test("only a classification can rule a subject out", () => {
+  assert.ok(isClassified({ system: ICD, code: "I10" }));
+  assert.ok(!isClassified({ system: "http://snomed.info/sct", code: "38341003" }));
+});
+
+test("labels and nested codes are found, also with one resource on each line", () => {
+  const lines = [{ meta: { security: [{ code: "PSY" }] } }, { reasonCode: [{ coding: [null, { code: "F32" }] }] }];
+  for (const text of [JSON.stringify(lines), lines.map((it) => JSON.stringify(it)).join("\n")])
+    assert.deepEqual(
+      codingsIn(text).map((it) => it.code),
+      ["PSY", "F32"],
+    );
+  assert.deepEqual(codingsIn("{ not JSON"), []);
+});
