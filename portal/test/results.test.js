@@ -1,8 +1,9 @@
-// Units, ranges and labels in plain words, and the geometry of graphs.
+// Ages, units, ranges and labels in plain words, and the geometry of graphs.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { labelled, periodsOf, scaleOf } from "../web/app/graph/scale.js";
+import { ageOn } from "../web/app/health/age.js";
 import { plainRange, plainUnits, withoutRepeats, writtenBounds, writtenQuantity } from "../web/app/health/plain.js";
 
 const DAY_MS = 86_400_000;
@@ -50,4 +51,11 @@ test("the newest point has a label however many there are", () => {
 test("a period is offered only if it changes the graph", () => {
   const times = [0, 700, 990, 1000].map((it) => it * DAY_MS);
   assert.deepEqual(periodsOf(times, 1000 * DAY_MS, [7, 92, 200, 366, 1827]), [92, 366]);
+});
+
+test("a baby's age is in days, and then in months", () => {
+  assert.deepEqual(ageOn("2026-12-12", "2027-01-01"), [20, "day"]);
+  assert.deepEqual(ageOn("2025-01-02", "2027-01-01"), [23, "month"]);
+  assert.deepEqual(ageOn("1961-01-02", "2027-01-01"), [65, "year"]);
+  for (const born of ["1961", "2027-01-02", "1961-13-45"]) assert.equal(ageOn(born, "2027-01-01"), undefined);
 });

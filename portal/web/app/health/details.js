@@ -20,7 +20,7 @@ const LAYOUTS = [
   [/^Procedure/, ["reason", "site", "outcome", "complication", "follow up"]],
   [/^Encounter/, ["reason", "diagnosis", "location", "service type"]],
   [/^(Composition|DocumentReference|Media)/, ["description"]],
-  [/^Appointment/, ["start", "reason", "patient instruction", "cancelation reason"]],
+  [/^Appointment/, ["start", "description", "reason", "patient instruction", "cancelation reason"]],
   [/^ServiceRequest/, ["reason", "site", "patient instruction", "occurrence"]],
   [/^RelatedPerson/, ["telecom"]],
 ];

@@ -3,6 +3,7 @@
 
 import { fileLayout } from "../letters/read.js";
 import { attachmentBytes, buildChart, isAbnormal, medicationGroups, rangeOf } from "../sdk/care.js";
+import { kinOf } from "./contacts.js";
 import { writtenBounds } from "./plain.js";
 import { allEntries } from "./topics.js";
 import { traitsOf } from "./traits.js";
@@ -13,7 +14,7 @@ import { traitsOf } from "./traits.js";
 /** @typedef {Care.Attachment & { layout?: import("../letters/layout.js").Layout, bytes(): Promise<import("../sdk.js").Bytes | undefined> }} Attachment */
 /** @typedef {Omit<Care.Entry, "components" | "attachments"> & Judged & ReturnType<typeof traitsOf> & { components?: Component[], attachments?: Attachment[], isSupply?: true, conflicts?: string[] }} Entry */
 /** @typedef {Omit<Care.Series, "latest" | "earlier"> & { latest: Entry[], earlier?: Entry[] }} Series */
-/** @typedef {{ [Topic in keyof Care.Chart]: Care.Chart[Topic] extends Care.Entry[] ? Entry[] : Care.Chart[Topic] extends Care.Series[] ? Series[] : Care.Chart[Topic] }} Chart */
+/** @typedef {{ [Topic in keyof Care.Chart]: Care.Chart[Topic] extends Care.Entry[] ? Entry[] : Care.Chart[Topic] extends Care.Series[] ? Series[] : Care.Chart[Topic] } & { kin: string[] }} Chart */
 /** @typedef {Care.Source} Source */
 
 /** @param {Care.Input} input @param {Care.Display} names */
@@ -29,6 +30,7 @@ export async function chartFrom(input, names) {
   }
   for (const entry of medicationGroups(chart).supplied) Object.assign(entry, { isSupply: true });
   markConflicts(chart);
+  chart.kin = kinOf(chart);
   return chart;
 }
 

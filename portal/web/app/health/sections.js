@@ -3,6 +3,7 @@
 import { h } from "../dom.js";
 import { card, empty, onDemand, rows } from "../parts.js";
 import { t } from "../texts.js";
+import { appointmentRow, appointmentsOf } from "./appointments.js";
 import { entryRow } from "./entry.js";
 import { alerts, missing, unstructured } from "./notices.js";
 import { allResults } from "./results.js";
@@ -44,7 +45,14 @@ const SECTIONS = {
   immunisations: (view) => listCard(view, t("Immunisation history"), view.health.chart.immunizations),
   notes(view) {
     const list = visitList(view);
-    return list && card(t("Past visits and notes"), list);
+    const ahead = appointmentsOf(view.health);
+    const upcoming =
+      ahead.length > 0 &&
+      card(
+        t("Upcoming visits"),
+        rows(ahead, (it) => appointmentRow(view.health, it), ""),
+      );
+    return (list || upcoming) && [upcoming, list && card(t("Past visits and notes"), list)];
   },
   other(view) {
     const cards = otherEntries(view.health.chart).map(([title, entries]) => listCard(view, title, entries));

@@ -5,6 +5,7 @@ import { narrativeLayout, sectionsOf } from "../letters/read.js";
 import { encounterOf, isDenial, isProhibition, resourceOf } from "../sdk/care.js";
 import { t } from "../texts.js";
 import { said } from "../words.js";
+import { bookingOf, nameOf } from "./contacts.js";
 
 /** @import { Entry, Fhir } from "../sdk/care.js" */
 
@@ -31,16 +32,13 @@ export function traitsOf(entry) {
     sections: entry.type === "Composition" ? sectionsOf(resource) : undefined,
     narrative: entry.details?.some((it) => it.key === "text") ? narrativeLayout(resource.text) : undefined,
     shortReactions: entry.reactions && shortReactions(resource),
+    booking: bookingOf(entry),
     visit: encounterOf(entry),
     courseEnd: entry.type.startsWith("Medication") ? courseEnd(resource) : undefined,
     /** @type {unknown} */
     validUntil: resource.dispenseRequest?.validityPeriod?.end,
   };
 }
-
-/** Empty if the source gives only a code. @param {Fhir} concept */
-export const nameOf = (concept) =>
-  [word(concept?.text), ...texts(concept, "coding.display")].find((it) => it.trim())?.trim() ?? "";
 
 /** `Hives (severe)`. Nothing if a part has only a code, or a modifier. @param {Fhir} allergy */
 function shortReactions(allergy) {

@@ -5,9 +5,9 @@ import { h } from "../dom.js";
 import { noteText, plainText } from "../files.js";
 import { actions, deferred, faint, link, onDemand, panel, rows } from "../parts.js";
 import { t, writtenDay } from "../texts.js";
+import { appointmentsOf } from "./appointments.js";
 import { contentsOf } from "./contents.js";
 import { entryBody, entryRow, recordAddress } from "./entry.js";
-import { healthOf } from "./load.js";
 import { missing } from "./notices.js";
 import { allEntries, TOPICS } from "./topics.js";
 import { dateOf } from "./values.js";
@@ -21,14 +21,13 @@ import { dateOf } from "./values.js";
 const VISITS_AT_ONCE = 20;
 const INLINE_BYTES_MAX = 100_000;
 
-/** For the patient's page Visits. @param {import("../session.js").Session} me */
-export function pastVisits(me) {
-  const loading = healthOf(me, me.id).then((health) => [
+/** For the patient's page Visits. @param {ChartView["health"]} health */
+export const pastVisits = (health) =>
+  panel(
+    { icon: "file", title: t("Past visits and notes") },
     missing(health, TOPICS.notes.types),
     visitList({ health }) || faint(t("Notes from your visits appear here once your hospital sends them.")),
-  ]);
-  return panel({ icon: "file", title: t("Past visits and notes") }, deferred(loading));
-}
+  );
 
 /** The newest note is unfolded. False if there is neither a visit nor a note. @param {ChartView} view */
 export function visitList(view) {
@@ -51,7 +50,10 @@ export function visitList(view) {
 /** @param {ChartView} view @returns {Item[]} */
 function chartItems(view) {
   const { chart } = view.health;
-  const visits = chart.encounters.map((visit) => ({ visit, entries: /** @type {Entry[]} */ ([]) }));
+  const ahead = new Set(/** @type {Entry[]} */ (appointmentsOf(view.health)));
+  const visits = chart.encounters
+    .filter((it) => !ahead.has(it))
+    .map((visit) => ({ visit, entries: /** @type {Entry[]} */ ([]) }));
   const byName = new Map(visits.flatMap((it) => it.visit.sources.map(({ resource }) => [resource, it])));
   const visitOf = (/** @type {Entry} */ entry) => byName.get(entry.visit ?? "");
   for (const entry of allEntries({ ...chart, enteredInError: [] })) visitOf(entry)?.entries.push(entry);

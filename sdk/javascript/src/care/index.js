@@ -70,6 +70,12 @@ export const checkOrder = async (chart, order) => check(behind(MODELS, chart), o
 /** The FHIR resource of the entry's first source, with the chart's ids and references. Do not modify it. @param {Entry} entry @returns {Fhir} */
 export const resourceOf = (entry) => behind(PARTS, entry).fact.origins[0].resource;
 
+/** The resource to which a Reference in the entry's resource leads. Do not modify it. @param {Entry} entry @param {Fhir} reference @returns {Fhir} */
+export const targetOf = (entry, reference) => behind(PARTS, entry).fact.writer.resolve(reference);
+
+/** The chart's one Patient. Do not modify it. @param {Chart} chart @returns {Fhir} */
+export const patientOf = (chart) => behind(MODELS, chart).store.patient;
+
 /** The `sources[].resource` of the entry's visit, if the chart has that visit. @param {Entry} entry */
 export function encounterOf(entry) {
   const { origins, writer } = behind(PARTS, entry).fact;

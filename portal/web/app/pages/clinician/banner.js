@@ -1,12 +1,14 @@
 // The patient banner, which stays in view on every page of a chart.
 
 import { h } from "../../dom.js";
+import { ageOn } from "../../health/age.js";
 import { healthOf } from "../../health/load.js";
 import { gapsIn } from "../../health/notices.js";
 import { currentOf, TOPICS } from "../../health/topics.js";
 import { identitiesOf, identityOf } from "../../identity.js";
 import { actions, callout, link, tag } from "../../parts.js";
-import { isoDay, t, writtenDay } from "../../texts.js";
+import { apart, isoDay, locale, t, writtenDay } from "../../texts.js";
+import { said } from "../../words.js";
 
 /** @import { Child } from "../../dom.js" */
 /** @import { Health } from "../../health/load.js" */
@@ -15,16 +17,21 @@ import { isoDay, t, writtenDay } from "../../texts.js";
 
 /** Further allergies are counted, so that the banner leaves room for the chart. */
 const ALLERGIES_SHOWN = 4;
+const KIN_SHOWN = 2;
+const SEXES = { female: t("Female"), male: t("Male"), other: t("Other sex") };
 
 /** @param {Health} health @param {boolean} mayRead whether the caller has access to the clinical records */
 export async function bannerOf(health, mayRead) {
   const { me, patient, chart, purpose } = health;
   const identity = await identityOf(me, patient, health, purpose);
-  const age = identity.birthDate && !chart.patient.deceased ? ageOn(isoDay(me.now()), identity.birthDate) : undefined;
+  const { deceased, gender } = chart.patient;
+  const sex = Object.hasOwn(SEXES, gender ?? "") ? said(SEXES, gender) : mayRead && t("Sex not recorded");
+  const kin = chart.kin.slice(0, KIN_SHOWN).map(apart).join("; ");
   return bannerFrom(
     identity,
-    { age, isShared: health.records.length > 0 },
-    chart.patient.deceased && tag(t("Deceased"), "warn"),
+    { age: ageText(identity.birthDate, deceased, me.now()), sex, isShared: health.records.length > 0 },
+    deceased && tag(deceased === true ? t("Deceased") : t("Died {day}", { day: writtenDay(deceased) }), "danger"),
+    kin && h("span", {}, t("Next of kin: {names}", { names: kin })),
     actions(
       h("strong", {}, `${t("Allergies")}:`),
       mayRead ? allergyTags(health) : tag(t("Not shared with you"), "warn"),
@@ -48,8 +55,8 @@ export async function recordBanner(me, patient, purpose) {
   );
 }
 
-/** @param {Awaited<ReturnType<typeof identityOf>>} identity @param {{ age?: number, isShared: boolean }} known @param {Child[]} clinical */
-function bannerFrom({ name, birthDate, recordNumber, confirmedBy, warnings }, { age, isShared }, ...clinical) {
+/** @param {Awaited<ReturnType<typeof identityOf>>} identity @param {{ age?: string | false, sex?: string | false, isShared: boolean }} known @param {Child[]} clinical */
+function bannerFrom({ name, birthDate, recordNumber, confirmedBy, warnings }, { age, sex, isShared }, ...clinical) {
   const banner = h(
     "div",
     { class: "banner" },
@@ -57,8 +64,9 @@ function bannerFrom({ name, birthDate, recordNumber, confirmedBy, warnings }, { 
       "span",
       {},
       birthDate ? t("Born {day}", { day: writtenDay(birthDate) }) : t("Date of birth unknown"),
-      age !== undefined && ` (${t("age {age}", { age })})`,
+      age && ` (${age})`,
     ),
+    sex && h("span", {}, sex),
     h("span", {}, recordNumber ? t("Record no. {number}", { number: recordNumber }) : t("No record number")),
     confirmedBy.length
       ? tag(t("Confirmed by {names}", { names: confirmedBy.join(", ") }), "good")
@@ -80,8 +88,8 @@ function allergyTags(health) {
   ];
 }
 
-/** In whole years. Nothing unless the date of birth is a full date. @param {string} today @param {string} born */
-function ageOn(today, born) {
-  if (!/^\d{4}-\d\d-\d\d$/.test(born) || born > today) return undefined;
-  return Number(today.slice(0, 4)) - Number(born.slice(0, 4)) - (today.slice(5) < born.slice(5) ? 1 : 0);
+/** At death, if the patient has died. @param {string | undefined} born @param {string | true | undefined} died @param {number} now */
+function ageText(born, died, now) {
+  const age = born && died !== true && ageOn(born, died?.slice(0, 10) ?? isoDay(now));
+  return age && new Intl.NumberFormat(locale, { style: "unit", unit: age[1], unitDisplay: "long" }).format(age[0]);
 }

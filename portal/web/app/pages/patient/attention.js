@@ -5,6 +5,7 @@ import { amountsOwed } from "../../bills.js";
 import { h } from "../../dom.js";
 import { button } from "../../forms.js";
 import { given, termsOf } from "../../grant.js";
+import { appointmentsOf, bookingTag, whenBooked } from "../../health/appointments.js";
 import { gapsIn } from "../../health/notices.js";
 import { byUrgency, isCritical, isCriticalSince } from "../../health/results.js";
 import { newResults } from "../../health/seen.js";
@@ -40,6 +41,7 @@ const PARTS = [
   ],
   [t("Messages"), messages],
   [t("Visits"), visit],
+  [t("Visits"), hospitalVisits],
   [t("Bills"), bills],
   [t("Hide by subject"), hiddenSubjects],
   [
@@ -98,11 +100,27 @@ async function visit({ me }) {
   const next = await nextVisit(me);
   return (
     next &&
-    item("calendar", link("#/visits", t("Next visit: {moment}", { moment: moment(next.at) })), [
+    item("calendar", link("#/visits", t("Visit: {moment}", { moment: moment(next.at) })), [
       apart(next.with),
       apart(next.where),
     ])
   );
+}
+
+/** @param {Health} health */
+async function hospitalVisits(health) {
+  return appointmentsOf(health)
+    .slice(0, NAMES_SHOWN)
+    .map((it) => {
+      const { place, instruction } = it.booking;
+      const title = link("#/visits", `${apart(it.name)}: ${whenBooked(it)}`);
+      return item(
+        "calendar",
+        title,
+        [apart(place), it.statusCode !== "cancelled" && apart(instruction)],
+        bookingTag(it),
+      );
+    });
 }
 
 /** @param {Health} health */

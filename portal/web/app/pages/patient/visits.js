@@ -3,6 +3,9 @@
 import { unlessAbsent } from "../../../../../sdk/javascript/src/health/refusals.js";
 import { h } from "../../dom.js";
 import { button, form } from "../../forms.js";
+import { appointmentRow, appointmentsOf, startOf } from "../../health/appointments.js";
+import { healthOf } from "../../health/load.js";
+import { gapsIn } from "../../health/notices.js";
 import { pastVisits } from "../../health/visits.js";
 import { actions, buttonLink, callout, card, deferred, empty, faint, onDemand, row, rows, tag } from "../../parts.js";
 import { all } from "../../sdk.js";
@@ -17,6 +20,7 @@ import { requestPage } from "../../visits/requesting.js";
 import { calendarButton, step, VISITS_AT_ONCE, visitRow } from "../../visits/row.js";
 import { SPECIALTIES, said } from "../../words.js";
 
+/** @import { Health } from "../../health/load.js" */
 /** @import { Channel, Request } from "../../model.js" */
 /** @import { Session } from "../../session.js" */
 /** @import { Visit } from "../../visit.js" */
@@ -25,13 +29,16 @@ import { SPECIALTIES, said } from "../../words.js";
 export async function page(me, part, ...rest) {
   if (part === "book") return bookingPage(me, ...rest);
   if (part === "request") return requestPage(me);
-  const [requests, visits] = await Promise.all([all(me.contracts.appointments.listMine), visitsOf(me)]);
+  const [requests, visits, health] = await Promise.all([
+    all(me.contracts.appointments.listMine),
+    visitsOf(me),
+    healthOf(me, me.id).catch(() => undefined),
+  ]);
   const waiting = requests.filter((it) => it.status === "open");
   // A doctor's cancellation stays at the top until its time has passed, so that it is not missed.
   const isAtTop = (/** @type {Visit} */ it) => isCurrent(me, it) || (it.status === "released" && it.end > me.now());
   const [current, earlier] = [visits.filter(isAtTop), visits.filter((it) => !isAtTop(it))];
   const list = (/** @type {Visit[]} */ some) => rows(some, (it) => ownRow(me, it), "", VISITS_AT_ONCE);
-  const none = empty("calendar", t("No upcoming visits"), t("Book a visit with a doctor of your choice."));
   return {
     title: t("Visits"),
     content: [
@@ -39,16 +46,34 @@ export async function page(me, part, ...rest) {
         buttonLink("#/visits/book", t("Book a visit"), { main: true }),
         buttonLink("#/visits/request", t("Request any doctor")),
       ),
-      watch(me, card(t("Your visits"), current.length ? list(current) : none), visits),
+      watch(me, card(t("Your visits"), upcoming(me, current, health)), visits),
       waiting.length > 0 &&
         card(
           t("Waiting for an offer"),
           rows(waiting, (it) => requestRow(me, it), ""),
         ),
       earlier.length > 0 && card(t("Past and cancelled bookings"), list(earlier.reverse())),
-      pastVisits(me),
+      health && pastVisits(health),
     ],
   };
+}
+
+/** Visits that were booked here and by hospitals, in one list. @param {Session} me @param {Visit[]} visits @param {Health} [health] absent if the chart did not load */
+function upcoming(me, visits, health) {
+  const booked = health
+    ? appointmentsOf(health).map((it) => ({ at: startOf(it), row: () => appointmentRow(health, it) }))
+    : [];
+  const both = [...visits.map((it) => ({ at: it.start, row: () => ownRow(me, it) })), ...booked].sort(
+    (a, b) => a.at - b.at,
+  );
+  const isIncomplete = !health || gapsIn(health, /^Appointment/).length > 0;
+  return [
+    isIncomplete &&
+      callout("warn", t("Parts of your chart are missing, so visits that a hospital has booked may be missing too.")),
+    both.length
+      ? rows(both, (it) => it.row(), "", VISITS_AT_ONCE)
+      : empty("calendar", t("No upcoming visits"), t("Book a visit with a doctor of your choice.")),
+  ];
 }
 
 /** @param {Session} me @param {Request} request */
