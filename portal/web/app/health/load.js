@@ -58,6 +58,16 @@ export async function healthOf(me, patient, purpose = me.purpose) {
 /** The chart as it would be with only some of its records. @param {Health} health @param {(record: Listed) => boolean} isKept */
 export const healthWith = (health, isKept) => built({ ...health, records: health.records.filter(isKept) });
 
+/** The chart of some of a patient's records. @param {Session} me @param {string} patient @param {Listed[]} records with their titles */
+export const healthIn = async (me, patient, records) =>
+  built({
+    me,
+    patient,
+    purpose: me.purpose,
+    records,
+    contents: await contentsOf(me, withinLimits(records, me.purpose)),
+  });
+
 /** Drops the device's copy of a record that was erased or renamed. @param {Session} me @param {Listed} record */
 export async function forgetRecord(me, record) {
   const cached = await cachedOf(me);

@@ -17,7 +17,7 @@ import { URGENCIES } from "./requesting.js";
 const OTHER_SPECIALTY = "CR-CC-027";
 
 /** The most urgent first. @param {Session} me */
-export async function requestRows(me) {
+export async function openRequests(me) {
   const pools = Object.keys(SPECIALTIES).map((it) =>
     all(me.contracts.appointments.listOpen, /** @type {Specialty} */ (it)).catch((error) =>
       hasCode(error, OTHER_SPECIALTY) ? [] : Promise.reject(error),
@@ -26,9 +26,11 @@ export async function requestRows(me) {
   const requests = new Map((await Promise.all(pools)).flat().map((it) => [it.id, it]));
   return [...requests.values()]
     .filter(({ excluded, terms }) => !excluded.includes(me.id) && terms.periods.some((it) => it.end > me.now()))
-    .sort((a, b) => a.urgency - b.urgency || a.created - b.created)
-    .map((it) => requestRow(me, it));
+    .sort((a, b) => a.urgency - b.urgency || a.created - b.created);
 }
+
+/** @param {Session} me */
+export const requestRows = async (me) => (await openRequests(me)).map((it) => requestRow(me, it));
 
 /** @param {Session} me @param {Request} request */
 function requestRow(me, request) {

@@ -1,58 +1,165 @@
 // One inbox over all patients. Each part loads by itself, so one that fails does not hide the others.
 
-import { h } from "../../dom.js";
+import { filled, h } from "../../dom.js";
 import { button } from "../../forms.js";
+import { arrivalsOf, markArrivalsSeen, retryArrivals } from "../../health/arrivals.js";
 import { unreadRows } from "../../messages/inbox.js";
+import { unseenRecords } from "../../messages/unread.js";
 import { alertRows } from "../../monitoring/alerts.js";
-import { deferred, faint, panel, rows } from "../../parts.js";
+import { actions, buttonLink, callout, deferred, faint, panel, rows, tag } from "../../parts.js";
+import { patientLabel } from "../../patient-label.js";
 import { readPrivate, updatePrivate } from "../../private-store.js";
 import { referralRows } from "../../referrals.js";
+import { all } from "../../sdk.js";
 import { go } from "../../shell.js";
-import { moment, t } from "../../texts.js";
+import { moment, t, writtenDay } from "../../texts.js";
 import { isUpcoming, scheduleOf } from "../../visit.js";
-import { requestRows } from "../../visits/requests.js";
+import { openRequests, requestRows } from "../../visits/requests.js";
 import { step, VISITS_AT_ONCE } from "../../visits/row.js";
 import { readableOnce, scheduleRow } from "../../visits/schedule.js";
 
+/** @import { Child } from "../../dom.js" */
 /** @import { IconName } from "../../icons.js" */
 /** @import { Listed } from "../../sdk.js" */
 /** @import { Session } from "../../session.js" */
 /** @import { Visit } from "../../visit.js" */
+/** @typedef {() => Promise<Listed[]>} Readable */
+/**
+ * @typedef {object} Part
+ * @property {IconName} icon
+ * @property {string} title
+ * @property {(me: Session, readable: Readable) => Promise<unknown>} state changes when the part does. Asking again logs no access
+ * @property {(me: Session, readable: Readable) => Promise<Child>} content
+ */
 
 /** The end of each booking that was marked as seen, by visit id. */
 const SEEN = "seen-bookings";
+const REFRESH_MS = 30_000;
+const RESULTS_SHOWN = 5;
+
+/** The results of each round of checks. @type {WeakMap<Readable, ReturnType<typeof arrivalsOf>>} */
+const arrivals = new WeakMap();
+
+/** @param {Promise<HTMLLIElement[]>} loading @param {string} none */
+const listed = async (loading, none) => rows(await loading, (it) => it, none);
+
+/** @type {Part[]} */
+const PARTS = [
+  { icon: "flask", title: t("New results"), state: arrivalsOnce, content: newResults },
+  {
+    icon: "pulse",
+    title: t("Monitoring alerts"),
+    state: (me) => all(me.contracts.telemetry.listOpenAlerts),
+    content: (me, readable) => listed(alertRows(me, readable), t("No open alerts.")),
+  },
+  {
+    icon: "message",
+    title: t("Unread messages"),
+    state: async (me, readable) => (await unseenRecords(me, await readable())).map((it) => it.id),
+    content: async (me, readable) => listed(unreadRows(me, await readable()), t("No unread messages.")),
+  },
+  {
+    icon: "people",
+    title: t("Referrals"),
+    state: (me) => all(me.contracts.consent.listReferrals),
+    content: (me) => listed(referralRows(me), t("No open referrals.")),
+  },
+  { icon: "calendar", title: t("New bookings"), state: scheduleOf, content: newBookings },
+  {
+    icon: "clock",
+    title: t("Visit requests"),
+    state: openRequests,
+    content: (me) => listed(requestRows(me), t("No open requests in your specialties.")),
+  },
+];
 
 /** @param {Session} me */
 export function page(me) {
   const readable = readableOnce(me);
+  const parts = PARTS.map((it) => livePart(me, it, readable));
+  const checked = () => t("Last checked: {moment}", { moment: moment(me.now()) });
+  const status = faint(checked());
+  const refresh = async () => {
+    if (!status.isConnected) return;
+    const latest = readableOnce(me);
+    const failure = () => tag(t("The inbox could not be updated. It may be out of date."), "warn");
+    if (!document.hidden)
+      filled(status, await Promise.all(parts.map((it) => it.update(latest))).then(checked, failure));
+    setTimeout(refresh, REFRESH_MS);
+  };
+  setTimeout(refresh, REFRESH_MS);
+  const again = () => {
+    retryArrivals(me);
+    go();
+  };
   return {
     title: t("Inbox"),
-    content: [
-      h(
-        "div",
-        { class: "bar" },
-        faint(t("Last checked: {moment}", { moment: moment(me.now()) })),
-        button(t("Refresh"), () => go()),
-      ),
-      part("pulse", t("Monitoring alerts"), alertRows(me, readable), t("No open alerts.")),
-      part(
-        "message",
-        t("Unread messages"),
-        readable().then((records) => unreadRows(me, records)),
-        t("No unread messages."),
-      ),
-      part("people", t("Referrals"), referralRows(me), t("No open referrals.")),
-      panel({ icon: "calendar", title: t("New bookings") }, deferred(newBookings(me, readable))),
-      part("clock", t("Visit requests"), requestRows(me), t("No open requests in your specialties.")),
-    ],
+    content: [h("div", { class: "bar" }, status, button(t("Refresh"), again)), parts.map((it) => it.shown)],
   };
 }
 
-/** @param {IconName} icon @param {string} title @param {Promise<HTMLLIElement[]>} loading @param {string} none */
-const part = (icon, title, loading, none) =>
-  panel({ icon, title }, deferred(loading.then((found) => rows(found, (it) => it, none))));
+/** A part is drawn again only if it has changed, and not while somebody works in it. @param {Session} me @param {Part} part @param {Readable} first */
+function livePart(me, part, first) {
+  const stateOf = async (/** @type {Readable} */ readable) => JSON.stringify(await part.state(me, readable));
+  const loading = part.content(me, first);
+  const place = deferred(loading);
+  let known = Promise.all([stateOf(first), loading]).then(
+    ([state]) => state,
+    () => "",
+  );
+  const update = async (/** @type {Readable} */ readable) => {
+    const state = await stateOf(readable);
+    if (state === (await known) || place.querySelector("details[open] form, [aria-disabled]")) return;
+    filled(place, await part.content(me, readable));
+    known = Promise.resolve(state);
+  };
+  return { shown: panel(part, place), update };
+}
 
-/** Includes matches that wait for the clinician's answer. @param {Session} me @param {() => Promise<Listed[]>} readable */
+/** @param {Session} me @param {Readable} readable */
+function arrivalsOnce(me, readable) {
+  const found = arrivals.get(readable) ?? readable().then((records) => arrivalsOf(me, records));
+  arrivals.set(readable, found);
+  return found;
+}
+
+/** Patients with a critical result come first. @param {Session} me @param {Readable} readable */
+async function newResults(me, readable) {
+  const { patients, unchecked } = await arrivalsOnce(me, readable);
+  const patientRow = (/** @type {typeof patients[0]} */ { patient, records, results, more }) => {
+    const shown = results.filter((it, at) => at < RESULTS_SHOWN || it.rank > 1);
+    const count = more + results.length - shown.length;
+    return h(
+      "li",
+      { class: "entry" },
+      deferred(patientLabel(me, patient, readable())),
+      shown.map(resultLine),
+      count > 0 && h("small", {}, t("{count} more", { count })),
+      actions(
+        buttonLink(`#/patient/${patient}/results`, t("Open the results"), { main: true }),
+        step(t("Mark as seen"), () => markArrivalsSeen(me, records), false),
+      ),
+    );
+  };
+  return [
+    unchecked > 0 &&
+      callout("warn", t("Records that have not been checked for results yet: {count}", { count: unchecked })),
+    rows(patients, patientRow, t("No new results in the last 30 days.")),
+  ];
+}
+
+/** @param {import("../../health/arrivals.js").Arrival} result */
+const resultLine = ({ name, value, date, flag, rank }) =>
+  h(
+    "p",
+    { class: "entry-name" },
+    h("bdi", {}, name),
+    h("strong", { dir: "auto" }, value),
+    rank > 1 ? tag(t("Critical result"), "danger") : rank > 0 && tag(flag ?? t("Outside the range"), "warn"),
+    h("small", {}, writtenDay(date)),
+  );
+
+/** Includes matches that wait for the clinician's answer. @param {Session} me @param {Readable} readable */
 async function newBookings(me, readable) {
   const [visits, seen] = await Promise.all([scheduleOf(me), readPrivate(me, SEEN)]);
   const isNew = (/** @type {Visit} */ { id, status, end }) =>
