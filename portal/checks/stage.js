@@ -109,6 +109,7 @@ export class Stage {
       if (!this.isOwn(request.url())) this.wrong.push(`a request went to ${request.url()}`);
     });
     await context.addInitScript(stopwatch);
+    await context.addInitScript(agreeing);
     const visitor = await this.tab(context);
     await visitor.page.goto(user ? (await this.net.run("portal", "open", "--as", user)).link : this.net.url);
     await visitor.page.locator(user ? "header nav" : "h1").waitFor();
@@ -121,6 +122,7 @@ export class Stage {
     page.on("console", (line) => /Content Security Policy|Trusted/.test(line.text()) && this.wrong.push(line.text()));
     page.on("dialog", (dialog) => {
       if (dialog.type() === "alert") this.wrong.push("a script ran");
+      if (dialog.type() === "confirm") this.wrong.push("a page used the browser's own confirm box");
       return dialog.accept();
     });
     return new Visitor(this, page);
@@ -237,4 +239,10 @@ export function stopwatch() {
     do await new Promise((later) => setTimeout(later, 20));
     while (!isIdle());
   };
+}
+
+/** In the page: answers yes to every question, unless a story has set `window.hesitates`. */
+function agreeing() {
+  const agree = () => window.hesitates || document.querySelector("dialog[open] [value=yes]")?.click();
+  new MutationObserver(agree).observe(document, { subtree: true, attributeFilter: ["open"] });
 }

@@ -1,6 +1,7 @@
 // Forms and buttons: each does its work once at a time, and says beside itself what went wrong.
 
 import { savedText } from "../../../sdk/javascript/src/bytes.js";
+import { confirmed } from "./confirm.js";
 import { filled, h } from "./dom.js";
 import { actions } from "./parts.js";
 import { t } from "./texts.js";
@@ -26,7 +27,9 @@ export function form(fields, verb, work, name = verb) {
 export function button(verb, work, { main, sure, danger } = {}) {
   const trouble = alarm();
   const element = h("button", { type: "button", class: danger ? "bad" : main && "main" }, verb);
-  element.addEventListener("click", () => (!sure || confirm(sure)) && run(element, trouble, work));
+  element.addEventListener("click", async () => {
+    if (!element.ariaDisabled && (!sure || (await confirmed(sure, verb, danger)))) run(element, trouble, work);
+  });
   return [element, trouble];
 }
 

@@ -59,9 +59,10 @@ export function showFooter(languages) {
   const options = ["en", ...languages].map((code) =>
     h("option", { value: code, lang: code, selected: code === document.documentElement.lang }, named(code)),
   );
-  const change = () => {
+  const change = async () => {
     const isInMemory = localStorage.getItem("signed-in")?.startsWith("memory");
-    if (isInMemory && !confirm(t("Changing the language reloads the page, which can sign you out. Continue?"))) {
+    const question = t("Changing the language reloads the page, which can sign you out. Continue?");
+    if (isInMemory && !(await (await import("./confirm.js")).confirmed(question, t("Change the language")))) {
       choice.value = document.documentElement.lang;
       return;
     }

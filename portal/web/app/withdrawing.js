@@ -1,5 +1,6 @@
 // Withdrawing a record that was filed under the wrong patient.
 
+import { confirmed } from "./confirm.js";
 import { h } from "./dom.js";
 import { button, field, form } from "./forms.js";
 import { actions, faint, folded } from "./parts.js";
@@ -47,6 +48,6 @@ export const withdrawingById = (me) =>
     form([field(t("Record ID"), "record"), consequence()], t("Withdraw the record"), async (typed) => {
       const id = typed.text("record").toLowerCase();
       if (!/^[0-9a-f]{32}$/.test(id)) throw new Mistake(t("A record ID has 32 digits and letters."));
-      if (confirm(question())) await withdraw(me, id);
+      if (await confirmed(question(), t("Withdraw the record"), true)) await withdraw(me, id);
     }),
   );

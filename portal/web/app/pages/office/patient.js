@@ -1,6 +1,7 @@
 // One patient's file in the records office: the account, the list of records, and what an officer can do with them.
 
 import { accountOf } from "../../closure.js";
+import { confirmed } from "../../confirm.js";
 import { box, field, form } from "../../forms.js";
 import { request } from "../../identity/confirming.js";
 import { faint, folded, panel, row, rows, tag } from "../../parts.js";
@@ -87,7 +88,7 @@ const recordForms = (file) => [
 const withdrawing = (file) =>
   form([faint(t("Select exactly one record in the list above."))], t("Withdraw the record"), async () => {
     const { id } = onlySelected(file).record;
-    if (confirm(question())) await withdraw(file.me, id, location.hash);
+    if (await confirmed(question(), t("Withdraw the record"), true)) await withdraw(file.me, id, location.hash);
   });
 
 /** @param {PatientFile} file */

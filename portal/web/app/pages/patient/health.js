@@ -1,5 +1,6 @@
 // A patient's own chart by topic, with refill requests, printing and downloads.
 
+import { confirmed } from "../../confirm.js";
 import { button } from "../../forms.js";
 import { healthOf, healthWith } from "../../health/load.js";
 import { section, topicLinks } from "../../health/sections.js";
@@ -72,10 +73,8 @@ async function requestRefill({ me, byId }, { name, dose = [], sources }) {
   if (!names) throw new Mistake(t("No clinician can read your messages yet. Share your chart with your doctor first."));
   const isHidden = sources.every((it) => byId.get(it.record)?.hidden);
   const question = t("Send a refill request for {name} to {names}?", { name, names });
-  if (
-    !confirm(isHidden ? `${t("You have hidden this medication. The request will reveal it.")} ${question}` : question)
-  )
-    return;
+  const warning = isHidden ? `${t("You have hidden this medication. The request will reveal it.")} ` : "";
+  if (!(await confirmed(warning + question, t("Send")))) return;
   await send(me, me.id, [t("Refill request: {name}", { name }), ...dose].join("\n"), undefined, {
     subject: t("Refill request"),
   });
