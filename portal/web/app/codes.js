@@ -29,8 +29,12 @@ const WORDS = [
 ];
 
 /** @param {string} system @param {string} code */
-export function codeName(system, code) {
-  const words = WORDS.find(([list, codes]) => list === system && codes.split(" ").includes(code))?.[2];
-  const plain = `${said(LISTS, system)} ${code}`.trim();
-  return words ? `${words} (${plain})` : plain;
-}
+const wordsFor = (system, code) =>
+  WORDS.find(([list, codes]) => list === system && codes.split(" ").includes(code))?.[2];
+
+/** The code only if its name is not known. @param {string} system @param {string} code */
+export const codeName = (system, code) => wordsFor(system, code) ?? `${said(LISTS, system)} ${code}`.trim();
+
+/** A verifier needs the exact code as well. @param {string} system @param {string} code */
+export const nameAndCode = (system, code) =>
+  wordsFor(system, code) ? `${wordsFor(system, code)} (${said(LISTS, system)} ${code})` : codeName(system, code);

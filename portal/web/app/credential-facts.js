@@ -1,6 +1,6 @@
 // The vaccinations, test results and recoveries in a health credential, as plain text.
 
-import { codeName } from "./codes.js";
+import { nameAndCode } from "./codes.js";
 import { list, object, text } from "./sdk.js";
 import { day, t } from "./texts.js";
 import { said } from "./words.js";
@@ -94,5 +94,5 @@ const firstCode = (value) => text(list(object(value).coding)[0]?.code);
 /** @param {unknown} value */
 function concept(value) {
   const [coding] = list(object(value).coding);
-  return text(object(value).text ?? coding?.display) || codeName(text(coding?.system), text(coding?.code));
+  return text(object(value).text ?? coding?.display) || nameAndCode(text(coding?.system), text(coding?.code));
 }

@@ -3,6 +3,7 @@
 import { h } from "../dom.js";
 import { fileShown, noteText, saveFile } from "../files.js";
 import { button } from "../forms.js";
+import { textIn } from "../letters/layout.js";
 import { letter } from "../letters/view.js";
 import { actions, deferred, faint, onDemand } from "../parts.js";
 import { t } from "../texts.js";
@@ -22,20 +23,29 @@ export const writtenParts = (entry) => [
   entry.narrative && letter(entry.narrative),
 ];
 
-/** A section without a narrative is shown as the chart words it. @param {Entry} entry */
+/** A section without a narrative is shown as the chart words it. Those that have nothing but a title share one line. @param {Entry} entry */
 function sections({ sections: all, details = [] }) {
   const worded = all ? details.filter((it) => it.key === "section") : [];
-  const shown = (all ?? []).map(({ title, layout }, at, own) => {
-    const name = title.replace(/\s+/g, " ").toLowerCase();
-    const found = worded.findIndex((it) => it.label.toLowerCase().endsWith(name));
+  const parts = (all ?? []).map(({ title, layout, hasParts }) => {
+    const found = worded.findIndex((it) => squashed(it.label).endsWith(squashed(title)));
     const [detail] = found < 0 || (!title && !layout) ? [] : worded.splice(found, 1);
-    const isRepeated = title === own[at - 1]?.title;
-    return titled(isRepeated ? "" : title, layout ? letter(layout) : detail && noteText(detail.text));
+    const lines = (detail?.text ?? "").split("\n").filter((it) => squashed(it) !== squashed(title) && it !== "–");
+    const text = lines.join("\n").replace(/^(entries|Einträge): /im, "");
+    const body = layout && squashed(textIn(layout)) !== squashed(title) ? letter(layout) : text && noteText(text);
+    return { title, body, hasParts };
   });
-  return [...shown, ...worded.map((it) => titled(it.label, noteText(it.text)))];
+  const empty = new Set(parts.filter((it) => it.title && !it.body && !it.hasParts).map((it) => it.title));
+  return [
+    ...parts.filter((it) => it.body || it.hasParts).map((it) => titled(it.title, it.body)),
+    ...worded.map((it) => titled(it.label, noteText(it.text))),
+    empty.size > 0 && h("small", {}, t("Sections without text: {names}", { names: [...empty].join(", ") })),
+  ];
 }
 
-/** @param {string} title @param {HTMLElement | undefined} body */
+/** @param {string} text */
+const squashed = (text) => text.replace(/\s+/g, "").toLowerCase();
+
+/** @param {string} title @param {HTMLElement | ""} body */
 const titled = (title, body) =>
   h("div", { class: "letter-section" }, title && h("strong", { dir: "auto" }, title), body);
 

@@ -47,7 +47,7 @@ const essentials = (view, entry) => [
   ...(entry.shortReactions ?? entry.reactions ?? []).map((it) =>
     h("span", {}, t("Reaction: {reaction}", { reaction: withoutRepeats(it) })),
   ),
-  ...readings(entry),
+  ...readings(entry, { isExact: true }),
   ...(entry.remarks ?? []).map(
     (it) => entry.type !== "Observation" && h("span", { class: "entry-detail", dir: "auto" }, it),
   ),
@@ -82,9 +82,15 @@ export function particulars(entry, shown = []) {
 
 /** @param {Entry} entry */
 function doseOf(entry) {
-  if (entry.dose) return entry.dose.map((it) => localTimes(withoutRepeats(it)));
+  if (entry.dose) return entry.dose.map((it) => doseText(localTimes(withoutRepeats(it))));
   const isOrder = entry.type === "MedicationRequest" && mayApply(entry) && !entry.isProhibition;
   return isOrder ? [h("span", { class: "faint" }, t("No dose is recorded."))] : [];
+}
+
+/** What the prescriber wrote comes first, and the coded dose is set apart from it. @param {string} dose */
+function doseText(dose) {
+  const at = dose.search(/ \((recorded as|erfasst als) /);
+  return at < 0 ? dose : [dose.slice(0, at), h("span", { class: "faint" }, dose.slice(at))];
 }
 
 /** Each hospital or lay author once, with a link to their newest record of the fact. @param {View} view @param {Entry} entry */

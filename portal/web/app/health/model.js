@@ -36,6 +36,7 @@ export async function chartFrom(input, names) {
 
 /** A range that is only a text, such as "3.5-5.1", counts if the value is still in the unit in which it was sent. @param {Entry | Component} part */
 function judge(part) {
+  if (/^(n\/?a|none|-+)$/i.test(part.range ?? "")) part.range = undefined;
   const { quantity, range = "", value = "", flag } = part;
   const isAsSent =
     quantity && !quantity.comparator && Number.parseFloat(value.replace(",", ".")) === Number(quantity.value);

@@ -3,9 +3,12 @@
 import { titleOf } from "../chart.js";
 import { h } from "../dom.js";
 import { callout, faint, link, onDemand, row, rows } from "../parts.js";
-import { t } from "../texts.js";
+import { localTimes, t } from "../texts.js";
 import { recordAddress } from "./entry.js";
+import { withoutRepeats } from "./plain.js";
+import { headline, isRecent } from "./values.js";
 
+/** @import { Entry } from "./model.js" */
 /** @import { Health } from "./load.js" */
 
 /** More than this many notices of one kind are folded. Severe alerts never are. */
@@ -15,24 +18,37 @@ const UNFOLDED_MAX = 2;
 export function alerts({ chart, me }, types = /./) {
   const relevant = chart.alerts.filter((it) => !it.resources.length || it.resources.some((name) => types.test(name)));
   const [severe, others] = ["high", "moderate"].map((severity) =>
-    relevant.filter((it) => it.severity === severity).map((it) => it.text),
+    relevant.filter((it) => it.severity === severity).map((it) => localTimes(withoutRepeats(it.text))),
   );
   return [
-    severe.length > 0 &&
-      callout(
-        "danger",
-        points(severe),
-        me.role === "patient" &&
-          h(
-            "small",
-            {},
-            t(
-              "If no clinician has discussed this with you, contact your doctor now. If you feel unwell, call the emergency services.",
-            ),
-          ),
-      ),
+    severe.length > 0 && callout("danger", points(severe), me.role === "patient" && advice()),
     others.length > 0 && callout("warn", folding(t("Entries to check: {count}", { count: others.length }), others)),
   ];
+}
+
+const advice = () =>
+  h(
+    "small",
+    {},
+    t(
+      "If no clinician has discussed this with you, contact your doctor now. If you feel unwell, call the emergency services.",
+    ),
+  );
+
+/** For Home. A recent critical result stays there even after it was viewed. @param {Health} health */
+export function criticalNotice({ chart, me }) {
+  const isCritical = (/** @type {Entry} */ it) => [it, ...(it.components ?? [])].some((part) => part.critical);
+  const found = [...chart.results, ...chart.vitalSigns]
+    .flatMap((it) => it.latest)
+    .filter((it) => isCritical(it) && isRecent(it, me.now()));
+  const line = (/** @type {Entry} */ it) =>
+    h(
+      "p",
+      {},
+      h("strong", {}, `${t("Critical result")}: `),
+      link("#/health/results", [it.name, ...headline(it)].join(" ").trim()),
+    );
+  return found.length > 0 && callout("danger", found.map(line), advice());
 }
 
 /** @param {Health} health @param {RegExp} [types] */

@@ -22,10 +22,6 @@ const SEARCH_FROM_TESTS = 12;
 export const isCritical = ({ latest }) =>
   latest.some((it) => it.critical || it.components?.some((part) => part.critical));
 
-/** @param {Series} series @param {number} since seconds since 1970 */
-export const isCriticalSince = (series, since) =>
-  isCritical(series) && Date.parse(dateOf(series.latest[0])) >= since * 1000;
-
 /** @param {Series} series */
 export const isReport = ({ latest }) => latest[0].type === "DiagnosticReport";
 

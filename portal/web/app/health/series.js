@@ -20,18 +20,19 @@ const TRENDS = { rising: t("Higher than before"), falling: t("Lower than before"
 /** @param {ChartView} view @param {Series} series @param {string} [day] which a heading above the row already gives */
 export function seriesRow(view, series, day) {
   const [plots, results] = [plotsOf(series), resultsOf(series)];
+  const isReport = results[0].type === "DiagnosticReport";
   const about = [
     ...new Set(
       series.latest.map((it) => writtenDay(dateOf(it))).filter((it) => it !== day && series.latest.length === 1),
     ),
-    results.length > 1 && t("{count} results", { count: results.length }),
+    results.length > 1 && !isReport && t("{count} results", { count: results.length }),
     !view.isCompact && series.trend && TRENDS[series.trend],
   ];
   const summary = [
     h(
       "span",
       { class: "result-name" },
-      h("strong", { dir: "auto" }, series.name),
+      h("strong", { dir: "auto" }, testName(series.name)),
       results.some((it) => view.isNew?.(it)) && [" ", tag(t("New"))],
       h("small", {}, about.filter(Boolean).join(" · ")),
     ),
@@ -57,11 +58,22 @@ export function seriesRow(view, series, day) {
   return h("li", {}, onDemand(summary, history, "result"));
 }
 
+/** LOINC's names say how a test is measured, which few readers need. @param {string} name */
+const testName = (name) =>
+  name
+    .split(/( \[[^\]]*(?:\/volume|ratio|presence|entitic[^\]]*)\](?: in Serum(?: or Plasma|, Plasma or Blood)?\b)?)/i)
+    .map((it, at) => (at % 2 ? h("span", { class: "qualifier" }, it) : it));
+
 /** @param {Entry} entry */
 const hasLongText = ({ value = "", components = [] }) => value.length > 40 || components.length > 2;
 
 /** A site, a specimen or a comment can change what a value means, so they are shown with it. @param {ChartView} view @param {Entry} entry @param {boolean} isOneOfSeveral */
 function latestValue(view, entry, isOneOfSeveral) {
+  const isEmpty =
+    entry.type === "Observation" &&
+    !entry.value &&
+    !entry.components &&
+    !entry.details?.some((it) => it.key === "includes");
   const from = [
     writtenDay(dateOf(entry)),
     writtenTime(dateOf(entry)),
@@ -71,6 +83,7 @@ function latestValue(view, entry, isOneOfSeveral) {
     "span",
     { class: "reading" },
     readings(entry),
+    isEmpty && h("small", {}, t("No value is recorded.")),
     tagsOf(view, entry),
     entry.attachments && h("small", {}, t("With a document")),
     entry.remarks?.map((it) => h("small", { class: "entry-detail" }, it)),

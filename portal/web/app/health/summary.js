@@ -72,7 +72,7 @@ function recentResults(view, most) {
   const valued = all
     .filter((it) => !isReport(it) || isCritical(it) || it.latest[0].value)
     .sort((a, b) => Number(isAnswer(a)) - Number(isAnswer(b)));
-  const shown = valued.filter((it, at) => at < most || isCritical(it));
+  const shown = (valued.length ? valued : all).filter((it, at) => at < most || isCritical(it));
   return [
     rows(shown, (it) => seriesRow(view, it), all.length ? "" : t("No results are recorded."), shown.length),
     shown.length < all.length &&

@@ -35,6 +35,7 @@ const cautions = (entry) => [
 /** @param {Entry} entry */
 function statusTag(entry) {
   const canEnd = /^(Medication|Condition|Allergy|CarePlan|ServiceRequest)/.test(entry.type);
+  if (entry.statusCode === "unknown") return tag(t("Status unknown"), canEnd ? "warn" : "plain");
   if (!entry.status) return canEnd && entry.phase === "unknown" && tag(t("Status not recorded"), "warn");
   if (entry.isProhibition) return tag(entry.status, mayApply(entry) ? "danger" : "plain");
   if (canEnd && !mayApply(entry)) return tag(entry.status, "plain");

@@ -48,7 +48,7 @@ export function headline(entry) {
   return [pair.map((it) => Math.round(Number(it.quantity?.value))).join("/"), plainUnits(pair[0].quantity?.unit ?? "")];
 }
 
-/** The value, and the same for each component. @param {Entry} entry @param {{ isExact?: boolean }} [how] `isExact` lists both pressures as they were sent */
+/** The value, and the same for each component. @param {Entry} entry @param {{ isExact?: boolean }} [how] `isExact` lists every component as it was sent */
 export function readings(entry, { isExact } = {}) {
   const pair = isExact ? [] : pressuresOf(entry);
   const [number, unit] = isExact ? numberAndUnit(entry) : headline(entry);
@@ -60,7 +60,8 @@ export function readings(entry, { isExact } = {}) {
   const own =
     (number || flags.some(Boolean)) &&
     h("span", { class: "reading" }, shown(number, unit, isNumber), flags, rangeOf(entry));
-  return [own, ...(entry.components ?? []).filter((it) => !pair.includes(it)).map(componentReading)];
+  const isShown = (/** @type {Component} */ it) => !pair.includes(it) && (isExact || !number || it.value || it.flag);
+  return [own, ...(entry.components ?? []).filter(isShown).map(componentReading)];
 }
 
 /** @param {string} value @param {string} unit @param {boolean} isNumber */

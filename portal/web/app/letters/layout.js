@@ -17,9 +17,12 @@ export const part = (tag, children = []) => ({ tag, children });
 /** Marks are put on each run of text, so that they hold across cells and paragraphs. @param {string | Part} content @param {Iterable<Mark>} marks */
 export const marked = (content, marks) => [...new Set(marks)].reduce((inner, tag) => part(tag, [inner]), content);
 
-/** @param {Layout} layout @returns {boolean} */
-export const isBlank = (layout) =>
-  layout.every((it) => (typeof it === "string" ? !it.trim() : it.tag !== "img" && isBlank(it.children)));
+/** An image counts as one character. @param {Layout} layout @returns {string} */
+export const textIn = (layout) =>
+  layout.map((it) => (typeof it === "string" ? it : it.tag === "img" ? "\ufffc" : textIn(it.children))).join("");
+
+/** @param {Layout} layout */
+export const isBlank = (layout) => !textIn(layout).trim();
 
 /** Inverts a table of tags and their names in a letter. @template {string} T @param {Partial<Record<T, string>>} table @returns {Map<string, T>} */
 export const byName = (table) =>

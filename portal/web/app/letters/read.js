@@ -10,7 +10,7 @@ import { rtfLayout } from "./rtf.js";
 
 /** @import { Fhir } from "../sdk/care.js" */
 /** @import { Layout } from "./layout.js" */
-/** @typedef {{ title: string, layout?: Layout }} Section */
+/** @typedef {{ title: string, layout?: Layout, hasParts: boolean }} Section */
 
 const FILE_BYTES_MAX = 8 << 20;
 const HEAD_BYTES = 2048;
@@ -49,5 +49,6 @@ export const sectionsOf = (parent) =>
   items(parent?.section).flatMap((section) => {
     const names = [section?.title, section?.code?.text, ...items(section?.code?.coding).map((it) => it?.display)];
     const title = withoutIdentifiers(names.map((it) => word(it).trim()).find(Boolean) ?? "", WORDING);
-    return [{ title, layout: narrativeLayout(section?.text) }, ...sectionsOf(section)];
+    const parts = sectionsOf(section);
+    return [{ title, layout: narrativeLayout(section?.text), hasParts: parts.length > 0 }, ...parts];
   });

@@ -62,8 +62,9 @@ export async function page(me, patient, topic = "") {
       mayRead && buttonLink(`#/emergency/${patient}`, t("Emergency access")),
     ),
   ];
+  const topics = mayRead && topicLinks(`#/patient/${patient}`, topic, [["documents", t("Documents")]]);
   const panes = [chart, tools].map((it) => h("div", { class: "stack" }, ...it));
-  return { title, banner, wide: true, content: [h("div", { class: "workspace" }, panes)] };
+  return { title, banner, wide: true, content: [h("div", { class: "workspace" }, topics, panes)] };
 }
 
 /** An exception is not counted, because a reader is not told what a patient withholds. @param {Grant} grant */
@@ -72,12 +73,8 @@ const isSelection = ({ scope }) =>
 
 /** @param {Health} health @param {string} topic */
 function chartPane(health, topic) {
-  const base = `#/patient/${health.patient}`;
-  const content =
-    topic === "documents"
-      ? timeline(health.me, health.records, t("There are no records that you may open."))
-      : section({ health, actionsFor: (entry) => entryActions(health, entry) }, base, topic);
-  return [topicLinks(base, topic, [["documents", t("Documents")]]), ...content];
+  if (topic === "documents") return timeline(health.me, health.records, t("There are no records that you may open."));
+  return section({ health, actionsFor: (entry) => entryActions(health, entry) }, `#/patient/${health.patient}`, topic);
 }
 
 /** @param {Session} me @param {string} patient */

@@ -7,13 +7,13 @@ import { button } from "../../forms.js";
 import { given, termsOf } from "../../grant.js";
 import { appointmentsOf, bookingTag, whenBooked } from "../../health/appointments.js";
 import { gapsIn } from "../../health/notices.js";
-import { byUrgency, isCritical, isCriticalSince } from "../../health/results.js";
+import { byUrgency } from "../../health/results.js";
 import { newResults } from "../../health/seen.js";
 import { hideLater } from "../../health/subjects.js";
 import { resultsOf } from "../../health/topics.js";
 import { confirmationNotice } from "../../identity/status.js";
 import { unreadMessages } from "../../messages/unread.js";
-import { actions, empty, icon, link, panel, tag } from "../../parts.js";
+import { actions, empty, icon, link, panel } from "../../parts.js";
 import { all } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { apart, day, moment, t } from "../../texts.js";
@@ -28,8 +28,6 @@ import { accountNotices } from "./account-notices.js";
 /** @import { Session } from "../../session.js" */
 
 const NAMES_SHOWN = 3;
-/** A critical result stays on Home for this long, even after it was viewed. */
-const CRITICAL_SECONDS = 30 * 86_400;
 
 /** @type {[string, (health: Health) => Promise<HTMLElement[] | HTMLElement | false | undefined>][]} */
 const PARTS = [
@@ -77,13 +75,7 @@ async function results(health) {
   const tests = byUrgency(health.chart.results.filter((it) => resultsOf(it).some(isNew)));
   const names = [...tests.slice(0, NAMES_SHOWN).map((it) => apart(it.name)), tests.length > NAMES_SHOWN && "…"];
   const title = tests.length === 1 ? t("A new result") : t("New results for {count} tests", { count: tests.length });
-  const mark = () => tag(t("Critical result"), "danger");
-  const since = health.me.now() - CRITICAL_SECONDS;
-  const viewed = health.chart.results
-    .filter((it) => !tests.includes(it) && isCriticalSince(it, since))
-    .map((it) => item("flask", link("#/health/results", apart(it.name)), [], mark()));
-  if (!tests.length) return viewed;
-  return [item("flask", link("#/health/results", title), names, tests.some(isCritical) && mark()), ...viewed];
+  return tests.length > 0 && item("flask", link("#/health/results", title), names);
 }
 
 /** @param {Health} health */

@@ -4,6 +4,7 @@ import { addForm, chartOf, timeline } from "../../chart.js";
 import { h } from "../../dom.js";
 import { button, form } from "../../forms.js";
 import { patientField, patientFrom } from "../../identity/patient-field.js";
+import { identitiesOf } from "../../identity.js";
 import { actions, buttonLink, callout, empty, faint, folded, icon, link, panel, row, rows } from "../../parts.js";
 import { inForce, permissionRow } from "../../permissions.js";
 import { all, textOf } from "../../sdk.js";
@@ -21,7 +22,7 @@ export async function page(me, chosen) {
   const ward = wards.find((it) => it.patient === chosen);
   if (ward) return wardPage(me, ward);
   // Listing a chart finds the name. It is logged, so it is done only for names that are not known yet.
-  await Promise.allSettled(wards.filter((it) => !knownName(me, it.patient)).map((it) => chartOf(me, it.patient)));
+  await Promise.allSettled(wards.filter((it) => !knownName(me, it.patient)).map((it) => learnName(me, it.patient)));
   const accepting = form(
     [
       patientField(me, t("Person you care for"), "id"),
@@ -50,6 +51,12 @@ export async function page(me, chosen) {
       folded(t("Accept a guardianship"), accepting),
     ],
   };
+}
+
+/** A child has no profile of their own, so their name comes from a hospital's registration. @param {Session} me @param {string} ward */
+async function learnName(me, ward) {
+  const records = await chartOf(me, ward);
+  if (!knownName(me, ward)) await identitiesOf(me, new Map([[ward, records]]));
 }
 
 /** Fetches the keys of earlier records, and returns what to tell the guardian. @param {Session} me @param {string} ward @param {string} done */

@@ -3,6 +3,7 @@
 import { whoLooked } from "../../access-log.js";
 import { h } from "../../dom.js";
 import { healthOf } from "../../health/load.js";
+import { criticalNotice } from "../../health/notices.js";
 import { TOPICS } from "../../health/topics.js";
 import { deferred, link, panel, tiles } from "../../parts.js";
 import { t } from "../../texts.js";
@@ -17,6 +18,7 @@ export async function page(me) {
   return {
     title: name ? t("Hello, {name}", { name }) : t("Home"),
     content: [
+      criticalNotice(health),
       h(
         "nav",
         { "aria-label": t("Topics") },
