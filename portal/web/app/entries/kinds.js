@@ -133,7 +133,7 @@ export const contextOf = (me, patient, at = localInstant(me.now())) => ({
 });
 
 /** With the author's offset from UTC, so that every reader sees the day on which it was written. @param {number} seconds */
-function localInstant(seconds) {
+export function localInstant(seconds) {
   const minutes = -new Date(1000 * seconds).getTimezoneOffset();
   const offset = new Date(60_000 * Math.abs(minutes)).toISOString().slice(11, 16);
   return `${new Date(1000 * (seconds + 60 * minutes)).toISOString().slice(0, 19)}${minutes < 0 ? "-" : "+"}${offset}`;

@@ -8,8 +8,11 @@ import { download, faint } from "../parts.js";
 import { CONTENT_BYTES_MAX, utf8 } from "../sdk.js";
 import { day, t, writtenDay } from "../texts.js";
 import { Mistake } from "../trouble.js";
+import { healthOf } from "./load.js";
+import { readableCopy } from "./readable.js";
 import { summary } from "./summary.js";
 
+/** @import { Child } from "../dom.js" */
 /** @import { Bytes, Listed } from "../sdk.js" */
 /** @import { Session } from "../session.js" */
 /** @import { Health } from "./load.js" */
@@ -19,39 +22,42 @@ const ARCHIVE_FILES_MAX = 60_000;
 const NAME_LETTERS_MAX = 50;
 const STYLES = ["/style.css", "/styles/health.css"];
 
-/** The summary with the patient's name, and with nothing that needs a click. @param {Health} health */
-export function printable(health) {
+/** With the patient's name, and with nothing that needs a click. @param {Health} health @param {Child[]} content */
+export function printable(health, content = summary({ health })) {
   const { name = health.me.name, birthDate } = health.chart.patient;
   const about = [
     birthDate && t("Born {day}", { day: writtenDay(birthDate) }),
     t("Summary of {day}", { day: day(health.me.now()) }),
   ];
-  const whole = h(
-    "div",
-    { class: "stack" },
-    h("h2", { dir: "auto" }, name),
-    faint(about.filter(Boolean).join(" · ")),
-    ...summary({ health }),
-  );
-  for (const anchor of whole.querySelectorAll("a")) anchor.replaceWith(...anchor.childNodes);
-  for (const notice of whole.querySelectorAll(".callout.warn details, .more-details"))
-    notice.toggleAttribute("open", true);
+  const heading = [h("h2", { dir: "auto" }, name), faint(about.filter(Boolean).join(" · "))];
+  const whole = h("div", { class: "stack" }, heading, ...content);
+  for (const anchor of whole.querySelectorAll('a[href^="#"]')) anchor.replaceWith(...anchor.childNodes);
+  for (const fold of whole.querySelectorAll(".callout.warn details, .more-details")) fold.toggleAttribute("open", true);
   return whole;
 }
 
-/** One HTML file that opens without the portal. @param {Health} health */
-export async function downloadSummary(health) {
+/** One HTML file that opens without the portal. @param {string} title @param {HTMLElement} content */
+async function webPage(title, content) {
   const styles = await Promise.all(STYLES.map(async (it) => (await fetch(it)).text()));
-  const body = new XMLSerializer().serializeToString(printable(health));
-  const head = `<meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${t("Health summary")}</title>`;
-  const style = `<style>${styles.join("")}body { padding: 1rem; } summary::after { content: none; }</style>`;
-  download(
-    `${t("Health summary")}.html`,
-    `<!DOCTYPE html><html lang="${document.documentElement.lang}">${head}${style}${body}</html>`,
-  );
+  const head = `<meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${title}</title>`;
+  const style = `<style>${styles.join("")}body { display: block; padding: 1rem; } summary::after, button { display: none; }</style>`;
+  const body = new XMLSerializer().serializeToString(content);
+  return `<!DOCTYPE html><html lang="${document.documentElement.lang}">${head}${style}${body}</html>`;
 }
 
-/** Every record as it was stored, with an index. The index also names those that are not in the archive. @param {Session} me */
+/** @param {Health} health */
+export const downloadSummary = async (health) =>
+  download(`${t("Health summary")}.html`, await webPage(t("Health summary"), printable(health)));
+
+/** @param {Session} me @param {Map<string, { name: string, content: Bytes }>} records by id */
+async function readableFiles(me, records) {
+  const health = await healthOf(me, me.id);
+  const { parts, attachments } = await readableCopy(health, records);
+  const title = t("My chart");
+  return [{ name: `${title}.html`, content: utf8(await webPage(title, printable(health, parts))) }, ...attachments];
+}
+
+/** Every record as it was stored, with a readable copy and an index. The index also names those that are not in the archive. @param {Session} me */
 export async function exportAll(me) {
   const records = await chartOf(me, me.id);
   let total = 0;
@@ -80,7 +86,11 @@ export async function exportAll(me) {
   }));
   download(
     "carecord.zip",
-    zipArchive([{ name: "index.json", content: utf8(JSON.stringify(index, null, 2)) }, ...files.values()]),
+    zipArchive([
+      ...(await readableFiles(me, files)),
+      { name: "index.json", content: utf8(JSON.stringify(index, null, 2)) },
+      ...files.values(),
+    ]),
   );
   const count = records.length - files.size;
   if (count)

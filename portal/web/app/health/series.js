@@ -2,7 +2,7 @@
 
 import { h } from "../dom.js";
 import { graph, sparkline } from "../graph.js";
-import { faint, onDemand, table, tag } from "../parts.js";
+import { actions, faint, onDemand, table, tag } from "../parts.js";
 import { t, writtenDay, writtenTime } from "../texts.js";
 import { detailLine, detailsOf } from "./details.js";
 import { particulars, sourceName, sourcesOf } from "./entry.js";
@@ -100,7 +100,7 @@ function historyTable(view, name, results) {
     .map((it) => [
       [writtenDay(dateOf(it)), h("small", {}, writtenTime(dateOf(it)))],
       h("div", { class: "entry" }, readings(it, { isExact: true }), h("div", {}, tagsOf(view, it)), particulars(it)),
-      h("small", {}, sourcesOf(view, it)),
+      [h("small", {}, sourcesOf(view, it)), actions(view.actionsFor?.(it))],
     ]);
   const older = results.slice(TABLE_ROWS_AT_ONCE);
   return h(
