@@ -7,6 +7,7 @@ import { button, choice, form, lines, person } from "./forms.js";
 import { contentsOf } from "./health/contents.js";
 import { faint, row, tag } from "./parts.js";
 import { patientLabel } from "./patient-label.js";
+import { followReferral } from "./referrals-sent.js";
 import { all, hex, jsonIn, list, object, sha256, text, textOf, utf8 } from "./sdk.js";
 import { go } from "./shell.js";
 import { day, isoDay, t } from "./texts.js";
@@ -41,7 +42,9 @@ export function referralForm(me, grants) {
       reason: typed.text("reason"),
       priority: typed.text("priority"),
     });
-    const { length: count } = (await me.person.consent.refer(grant, typed.text("to"))).keyless;
+    const referral = await me.person.consent.refer(grant, typed.text("to"));
+    await followReferral(me, referral, typed.text("priority") === "urgent").catch(() => {});
+    const count = referral.keyless.length;
     go(
       count
         ? t("The referral was sent. Records that could not be passed on: {count}", { count })
@@ -125,7 +128,7 @@ async function referralRow(me, referral, chart) {
         main: true,
       }),
     button(t("Decline"), () => endReferral(grant.id).then(() => go(t("You declined the referral."))), {
-      sure: t("Decline this referral? Tell the referring clinician yourself."),
+      sure: t("Decline this referral? The referring clinician sees that in their inbox."),
     }),
   );
 }

@@ -7,15 +7,16 @@ import { all, randomId } from "../sdk.js";
 import { go } from "../shell.js";
 import { money, t } from "../texts.js";
 import { Mistake } from "../trouble.js";
-import { isUpcoming, scheduleOf } from "../visit.js";
+import { isUpcoming, scheduleOf, visitsOf } from "../visit.js";
 import { MODES, SPECIALTIES, said } from "../words.js";
 import { byDay, depositOf, feeOf, lengthOf, TIME_ZONE, timeOf, whenOf } from "./labels.js";
 import { locationLine } from "./locations.js";
-import { confirmVisit, freeSlots, hasOwnPool, isOwnSlot } from "./pools.js";
-import { addReason, reasonFields, refuseIfBlocked } from "./reason.js";
+import { confirmVisit, freeSlots, hasOwnPool, isOwnSlot, isRefundable, refund } from "./pools.js";
+import { addReason, ownReason, reasonFields, refuseIfBlocked, unshareReason } from "./reason.js";
 
 /** @import { BookablePractitioner, FreeSlot, Match, Slot } from "../model.js" */
 /** @import { Session } from "../session.js" */
+/** @import { Visit } from "../visit.js" */
 
 const LOW_BALANCE = "CR-CC-062";
 const DAYS_AT_ONCE = 7;
@@ -29,12 +30,41 @@ let pending = { doctor: "", reason: "" };
 export async function bookingPage(me, doctor, slot) {
   const title = t("Book a visit");
   if (!doctor) return { title, content: [link("#/visits", t("Back to visits")), await doctors(me)] };
+  const back = link("#/visits/book", t("Choose another doctor"));
+  return { title, content: await steps(me, { doctor, base: `#/visits/book/${doctor}`, back }, slot) };
+}
+
+/** Books another time with the same doctor, and only then cancels the visit. @param {Session} me @param {string} [id] @param {string} [slot] */
+export async function movingPage(me, id, slot) {
+  const [title, back] = [t("Move a visit"), link("#/visits", t("Back to visits"))];
+  const old = (await visitsOf(me)).find((it) => it.id === id && it.status === "confirmed");
+  if (!old) return { title, content: [back, faint(t("This visit can no longer be moved."))] };
+  if (slot) pending = { doctor: old.practitioner, reason: await ownReason(me, old).catch(() => "") };
+  const kept = faint(t("Your visit on {moment} is cancelled once the new time is booked.", { moment: whenOf(old) }));
+  return {
+    title,
+    content: [kept, ...(await steps(me, { doctor: old.practitioner, base: `#/visits/move/${id}`, back, old }, slot))],
+  };
+}
+
+/** @param {Session} me @param {{ doctor: string, base: string, back: HTMLElement, old?: Visit }} booking @param {string} [slot] */
+async function steps(me, { doctor, base, back, old }, slot) {
   const [free] = await Promise.all([freeSlots(me, doctor), me.lookUp([doctor])]);
   const chosen = free.find((it) => it.slot.id === slot);
-  const content = chosen
-    ? [link(`#/visits/book/${doctor}`, t("Choose another time")), await confirmation(me, chosen)]
-    : [link("#/visits/book", t("Choose another doctor")), slot && faint(noLongerFree()), times(me, doctor, free)];
-  return { title, content };
+  return chosen
+    ? [link(base, t("Choose another time")), await confirmation(me, chosen, old)]
+    : [back, slot && faint(noLongerFree()), times(me, doctor, free, base)];
+}
+
+/** Returns what to tell the patient. @param {Session} me @param {Visit} visit */
+export async function cancelVisit(me, visit) {
+  await me.contracts.appointments.cancel(visit.request);
+  // After a failure the page offers the refund.
+  if (isRefundable(visit)) await refund(me, visit).catch(() => {});
+  return unshareReason(me, visit).then(
+    () => t("The visit has been cancelled."),
+    () => t("The visit has been cancelled, but the doctor may still be able to read its reason. Check under Sharing."),
+  );
 }
 
 const noLongerFree = () => t("This time is no longer available. Please choose another one.");
@@ -61,12 +91,12 @@ const noTimes = () =>
     buttonLink("#/visits/request", t("Request any doctor")),
   );
 
-/** @param {Session} me @param {string} doctor @param {FreeSlot[]} free */
-function times(me, doctor, free) {
+/** @param {Session} me @param {string} doctor @param {FreeSlot[]} free @param {string} base */
+function times(me, doctor, free, base) {
   const time = (/** @type {FreeSlot} */ { slot, offer }) =>
     h(
       "a",
-      { class: "button", href: `#/visits/book/${doctor}/${slot.id}` },
+      { class: "button", href: `${base}/${slot.id}` },
       timeOf(slot),
       h("small", {}, `${said(MODES, slot.mode)} · ${feeOf(offer?.rate ?? 0)}`),
     );
@@ -82,10 +112,19 @@ function times(me, doctor, free) {
   );
 }
 
-/** @param {Session} me @param {FreeSlot} free */
-async function confirmation(me, { slot, offer }) {
+/** @param {Session} me @param {FreeSlot} free @param {Visit} [old] the visit that it replaces */
+async function confirmation(me, { slot, offer }, old) {
   const [rate, request] = [offer?.rate ?? 0, { id: randomId() }];
-  const booking = form(reasonFields(), t("Book this visit"), (typed) => book(me, request, slot, typed.text("reason")));
+  const booking = form(reasonFields(), old ? t("Move to this time") : t("Book this visit"), async (typed) => {
+    const outcome = await book(me, request, slot, typed.text("reason"));
+    const ending =
+      old &&
+      (await cancelVisit(me, old).then(
+        () => t("The earlier visit is cancelled."),
+        () => t("The earlier visit could not be cancelled. Please cancel it below."),
+      ));
+    go([outcome, ending && ` ${ending}`], "#/visits");
+  });
   if (pending.doctor === slot.practitioner) booking.querySelector("textarea")?.append(pending.reason);
   const where =
     slot.mode === "in-person"
@@ -115,7 +154,7 @@ async function confirmation(me, { slot, offer }) {
   );
 }
 
-/** The slot is taken first, so that a doctor learns nothing from a booking that fails. @param {Session} me @param {{ id: string }} request @param {Slot} slot @param {string} reason */
+/** The slot is taken first, so that a doctor learns nothing from a booking that fails. Returns what to tell the patient. @param {Session} me @param {{ id: string }} request @param {Slot} slot @param {string} reason */
 async function book(me, request, slot, reason) {
   if (!reason) throw new Mistake(t("Enter a reason for the visit."));
   pending = { doctor: slot.practitioner, reason };
@@ -125,11 +164,10 @@ async function book(me, request, slot, reason) {
     .catch((error) => recovered(me, request.id, slot, error));
   if (visit.status === "accepted") await payOrCancel(me, request, visit);
   pending = { doctor: "", reason: "" };
-  const outcome = await addReason(me, visit, reason).then(
+  return addReason(me, visit, reason).then(
     () => t("Your visit is booked."),
     () => t("Your visit is booked, but the reason may not have reached the doctor. Please check it below."),
   );
-  go(outcome, "#/visits");
 }
 
 /** In a hospital's own pool the deposit is a second step. Without the money, the slot is given up. @param {Session} me @param {{ id: string }} request @param {Match} visit */

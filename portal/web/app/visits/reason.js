@@ -106,9 +106,16 @@ const grantsTo = async (me, doctor) =>
 /** Undefined if `records` has no reason for this visit. @param {Session} me @param {Match} visit @param {Listed[]} records */
 export async function reasonLine(me, { request, patient }, records) {
   const record = records.find((it) => it.id === request && it.author === patient);
-  if (!record) return undefined;
+  return record && h("p", { class: "written quoted", dir: "auto" }, await reasonIn(me, record));
+}
+
+/** @param {Session} me @param {Match} visit the caller's */
+export const ownReason = async (me, { request }) =>
+  reasonIn(me, await me.person.forPatient(me.id, (it) => it.contracts.records.authored(request)));
+
+/** @param {Session} me @param {Listed} record */
+async function reasonIn(me, record) {
   const { content, error } = (await contentsOf(me, [record])).get(record.id) ?? {};
   if (!content) throw error;
-  const reason = text(object(jsonIn(textOf(content))).description);
-  return h("p", { class: "written quoted", dir: "auto" }, reason);
+  return text(object(jsonIn(textOf(content))).description);
 }

@@ -10,6 +10,7 @@ import { actions, buttonLink, callout, deferred, faint, panel, rows, tag } from 
 import { patientLabel } from "../../patient-label.js";
 import { readPrivate, updatePrivate } from "../../private-store.js";
 import { referralRows } from "../../referrals.js";
+import { sentReferrals, sentRows } from "../../referrals-sent.js";
 import { all } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { moment, t, writtenDay } from "../../texts.js";
@@ -63,6 +64,12 @@ const PARTS = [
     title: t("Referrals"),
     state: (me) => all(me.contracts.consent.listReferrals),
     content: (me) => listed(referralRows(me), t("No open referrals.")),
+  },
+  {
+    icon: "people",
+    title: t("Referrals that you sent"),
+    state: sentReferrals,
+    content: (me) => listed(sentRows(me), t("No open referrals.")),
   },
   { icon: "calendar", title: t("New bookings"), state: scheduleOf, content: newBookings },
   {

@@ -12,10 +12,10 @@ import { all } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { moment, money, t } from "../../texts.js";
 import { cost, isCurrent, isOpen, isUpcoming, OFF, timingOf, visitsOf, watch } from "../../visit.js";
-import { bookingPage } from "../../visits/booking.js";
+import { bookingPage, cancelVisit, movingPage } from "../../visits/booking.js";
 import { depositOf } from "../../visits/labels.js";
 import { confirmVisit, isRefundable, refund } from "../../visits/pools.js";
-import { addReason, reasonFields, reasonLine, shareReason, unshareReason } from "../../visits/reason.js";
+import { addReason, reasonFields, reasonLine, shareReason } from "../../visits/reason.js";
 import { requestPage } from "../../visits/requesting.js";
 import { calendarButton, step, VISITS_AT_ONCE, visitRow } from "../../visits/row.js";
 import { SPECIALTIES, said } from "../../words.js";
@@ -28,6 +28,7 @@ import { SPECIALTIES, said } from "../../words.js";
 /** @param {Session} me @param {string} [part] @param {string[]} rest */
 export async function page(me, part, ...rest) {
   if (part === "book") return bookingPage(me, ...rest);
+  if (part === "move") return movingPage(me, ...rest);
   if (part === "request") return requestPage(me);
   const [requests, visits, health] = await Promise.all([
     all(me.contracts.appointments.listMine),
@@ -125,22 +126,12 @@ function stepsOf(me, visit) {
     ["offered", "accepted"].includes(status) && step(t("Decline"), () => appointments.decline(id), false),
     status === "confirmed" && canCheckIn && step(t("Check in"), () => appointments.checkIn(id)),
     ["confirmed", "cancelled", "released"].includes(status) && !hasBegun && calendarButton(me, visit),
-    status === "confirmed" && button(t("Cancel visit"), () => cancel(me, visit), { sure: t("Cancel this visit?") }),
+    status === "confirmed" && !hasBegun && buttonLink(`#/visits/move/${id}`, t("Move visit")),
+    status === "confirmed" &&
+      button(t("Cancel visit"), () => cancelVisit(me, visit).then(go), { sure: t("Cancel this visit?") }),
     status === "checked-in" && isOverdue && step(t("Report a no-show"), () => appointments.noShow(id), false),
     status === "running" && step(t("End visit"), () => appointments.stop(id)),
   ];
-}
-
-/** @param {Session} me @param {Visit} visit */
-async function cancel(me, visit) {
-  await me.contracts.appointments.cancel(visit.request);
-  // After a failure the page offers the refund.
-  if (isRefundable(visit)) await refund(me, visit).catch(() => {});
-  const outcome = await unshareReason(me, visit).then(
-    () => t("The visit has been cancelled."),
-    () => t("The visit has been cancelled, but the doctor may still be able to read its reason. Check under Sharing."),
-  );
-  go(outcome);
 }
 
 /** @param {Session} me @param {Visit} visit */
