@@ -2,6 +2,8 @@
 
 const coded = (code, system) => ({ coding: [{ system, code }] });
 
+export const daysAhead = (days) => new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 10);
+
 export const registration = (text, birthDate, value) => ({
   resourceType: "Patient",
   name: [{ text }],

@@ -95,16 +95,23 @@ async function referring({ stage, doctor }) {
   const reason = stage.secret("Potassium keeps rising. Please assess the kidneys.");
   await doctor.submit(
     "Refer to a colleague",
-    { to: { label: "nephrologist (HospitalB)" }, reason },
+    { to: { label: "nephrologist (HospitalB)" }, reason, priority: { label: "Urgent" } },
     "Send the referral",
   );
   await doctor.sees("The referral was sent.");
   const colleague = await stage.visitor("nephrologist");
   await colleague.click("Inbox");
   await colleague.click("Accept");
-  await colleague.sees(reason);
+  await colleague.sees(reason, "Urgent");
   await colleague.shot("referral");
   await colleague.page.locator("li", { hasText: reason }).getByRole("link").click();
   await colleague.sees("Ramipril 5 mg", "You may not write in this chart");
+  await colleague.click("Medications");
   await colleague.misses("Correct or stop");
+  await doctor.click("Inbox");
+  await doctor.sees("Referral to nephrologist", "Urgent", "Accepted");
+  await colleague.click("Inbox");
+  await colleague.click("Decline");
+  await doctor.click("Refresh");
+  await doctor.sees("Declined or ended");
 }

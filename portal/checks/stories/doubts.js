@@ -11,7 +11,7 @@ const timed = (name, repeat) => ({
 });
 
 export async function doubts(stage) {
-  const patient = await stage.visitor();
+  const patient = await stage.visitor(undefined, { timezoneId: "Europe/London" });
   await signUp(patient, "+447700900777", { name: stage.secret("Doubting Sample"), stays: true });
   const [owner, doctor] = [{ id: await numberOf(patient) }, await userOf(stage, "doctor-a")];
   const add = (...resources) => store(doctor, owner, bundle(...resources), { title: "Visit" });
@@ -66,7 +66,7 @@ async function marks(patient) {
   await patient.sees(/Co-codamol.*Codeine/);
   await patient.click("Results");
   await patient.unfold("Haemoglobin");
-  await patient.sees("Not compared with the range", "01:00 UTC+09:00");
+  await patient.sees("Not compared with the range", "28 Feb 2026", "16:00");
   await patient.click("Visit notes");
   await patient.unfold("Progress note");
   await patient.unfold("Open “");

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { utf8 } from "../../../sdk/javascript/src/index.js";
 import { bundle, newUser, share, store, userOf } from "../people.js";
-import { allergy, condition, note, PDF, prescription, registration, result } from "../resources.js";
+import { allergy, condition, daysAhead, note, PDF, prescription, registration, result } from "../resources.js";
 
 export async function health(stage) {
   const [owner, first, second] = [
@@ -48,18 +48,20 @@ export async function health(stage) {
 }
 
 async function results({ patient, first, add }) {
-  await patient.click("A new result");
-  await patient.click("Home");
   await patient.misses("A new result");
-  const wrong = await add(first, "Laboratory", result("Potassium", "2026-03-01", 6.9, "HH"));
+  const wrong = await add(first, "Laboratory", result("Potassium", daysAhead(-1), 6.9, "HH"));
   await patient.go("#/");
   await patient.sees("Critical result");
   await patient.shot("home-attention");
   await patient.click("A new result");
   await patient.unfold("Potassium");
-  await patient.sees("6.9 mmol/L", "critically high", "HospitalB", "16 mg/dL", "because of another unit: 1");
-  assert.equal(await patient.page.locator(".graph circle").count(), 3);
+  await patient.sees("6.9 mmol/L", "critically high", "HospitalB", "16 mg/dL", "Results in another unit: mg/dL");
+  const lines = await patient.page.locator(".graph polyline").evaluateAll((all) => all.map((it) => it.points.length));
+  assert.deepEqual(lines, [3, 1]);
   await patient.shot("results");
+  await patient.click("Home");
+  await patient.sees("Critical result");
+  await patient.misses("A new result");
   await first.contracts.records.retract(wrong.id);
   await patient.go("#/health/results");
   await patient.sees("4.8 mmol/L");
@@ -80,7 +82,14 @@ async function medications({ patient, first, add }) {
   await patient.unfold("Stopped or completed");
   await patient.sees("Warfarin");
   await patient.shot("medications");
+  await patient.page.evaluate("window.hesitates = true");
+  await patient.page.locator("li", { hasText: "Apixaban" }).getByText("Request a refill").click();
+  await patient.page.getByRole("dialog").getByText("Go back").click();
+  await patient.page.evaluate("window.hesitates = false");
+  await patient.settled();
+  await patient.misses("Refill requested");
   await patient.click("Request a refill", "Apixaban");
+  await patient.sees(/Refill requested on .*, no answer yet/);
   await patient.click("Allergies");
   await patient.sees("Reaction: Anaphylaxis");
   await patient.misses("This page may be incomplete.");
@@ -95,6 +104,7 @@ async function documents({ patient }) {
   await patient.click("Visit notes");
   await patient.sees("Rhythm is stable");
   await patient.unfold("Entlassbrief");
+  await patient.page.locator("iframe.pdf").waitFor();
   await patient.shot("visit-notes");
   await patient.click("Open the document");
   assert.equal(await patient.page.locator("iframe.pdf").count(), 1);
@@ -111,18 +121,22 @@ async function hiding({ stage, patient, first, add }) {
   await patient.fill({ subject: { label: "Mental health" } });
   await patient.click("Find records");
   await patient.sees("Doctors would no longer see these allergies: Latex", "could not be searched");
+  await patient.sees("could not be classified", /Cardiology.*Apixaban/);
   assert.match(await preview(), /Apixaban/);
   assert.doesNotMatch(await preview(), /Sertraline|Depressive/);
   await patient.shot("hide-by-subject");
   await patient.click("Hide the selected records");
-  await add(first, "Follow-up", note("2026-02-01", "Her depression is better."));
+  await add(first, "Follow-up", note("2026-02-01", "Her depression is better."), allergy("Iodine", "Rash"));
+  const coding = [{ system: "http://hl7.org/fhir/sid/icd-10", code: "F60.3" }];
+  await add(first, "Clinic", { ...condition(), code: { text: "EUPD", coding } });
   await patient.click("Home");
+  await patient.sees("New records about a hidden subject were hidden", "Records hidden: 1", "Records to review: 1");
   await patient.click("A subject that you hid appears in visible records");
   await patient.click("Hide the selected records");
   const doctor = await stage.visitor("doctor-b");
   await doctor.go(`#/patient/${(await userOf(stage, "two-hospitals")).id}`);
   await doctor.sees("Apixaban");
-  await doctor.misses(/Sertraline|Depress/);
+  await doctor.misses(/Sertraline|Depress|EUPD/);
   await doctor.click("Visit notes");
   await doctor.sees("Rhythm is stable");
   await doctor.misses("depression");
@@ -133,7 +147,8 @@ async function exporting({ stage, patient }) {
   const archive = stage.net.file("all.zip", (await patient.saved("Download everything")).buffer);
   const unzip = (...args) => execFileSync("unzip", args, { cwd: stage.net.root, encoding: "utf8" });
   const index = JSON.parse(unzip("-p", archive, "index.json"));
-  assert.equal(unzip("-t", archive).match(/ OK$/gm).length, 10);
+  assert.equal(unzip("-t", archive).match(/ OK$/gm).length, 12);
+  assert.match(unzip("-p", archive, "My chart.html"), /Rhythm is stable.*Warfarin.*4\.8.*Refill request: Apixaban/s);
   assert.match(
     index.find((it) => it.source === "letter.pdf").file,
     /^records\/2024-05-02 Entlassbrief Müller \(\d+\)\.pdf$/,

@@ -10,6 +10,7 @@ import { doubts } from "./doubts.js";
 import { emergency } from "./emergency.js";
 import { endings } from "./endings.js";
 import { health } from "./health.js";
+import { hospital } from "./hospital.js";
 import { messages } from "./messages.js";
 import { monitoring } from "./monitoring.js";
 import { notifications } from "./notifications.js";
@@ -35,6 +36,7 @@ const STANDALONE = [
   directLink,
   notifications,
   confirmation,
+  hospital,
 ];
 
 const PARTS = 4;

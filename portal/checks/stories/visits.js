@@ -19,7 +19,7 @@ export async function visits(stage) {
   ];
   const [patient, rival] = [await ada.open({ timezoneId: "Asia/Tokyo" }), await ben.open({ timezoneId: "UTC" })];
   const cast = { stage, ada, ben, doc, patient, rival, doctor: await doc.open({ timezoneId: "Asia/Kolkata" }) };
-  for (const part of [publishing, booking, schedule, cancelling, interrupted, paid, metered, requested])
+  for (const part of [publishing, booking, schedule, moving, cancelling, interrupted, paid, metered, requested])
     await part(cast);
 }
 
@@ -90,6 +90,18 @@ async function schedule({ ada, doc, doctor }) {
   await doctor.page.locator("li", { hasText: ROOM }).getByText("Edit").click();
   await doctor.fill({ place: "Room 14, 1 Example Street" });
   await doctor.click("Save");
+}
+
+/** To the next time, and back. */
+async function moving({ ada, doc, patient }) {
+  await patient.go("#/visits");
+  for (const time of [/^13:00/, /^12:30/]) {
+    await patient.click("Move visit");
+    await patient.click(time);
+    await patient.click("Move to this time");
+    await patient.sees("The earlier visit is cancelled.", "A mole <b>has grown</b>");
+    assert.equal((await freeSlots(ada, doc)).length, 4);
+  }
 }
 
 async function cancelling({ doc, patient }) {
