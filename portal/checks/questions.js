@@ -5,13 +5,11 @@ import { scaled } from "../../sdk/javascript/test/tier.js";
 import { newUser, store, userOf } from "./people.js";
 import { charts } from "./questions/charts.js";
 import { expected, fhirNames } from "./questions/expected.js";
+import { PAGES, RAW, unfoldAll } from "./questions/pages.js";
 import { check } from "./stage.js";
 
 const CHARTS = 20;
 const PHONE = { viewport: { width: 390, height: 800 } };
-const RAW =
-  /[0-9a-f]{8}-[0-9a-f]{4}-|\b[0-9a-f]{30,}\b|urn:\w+|[A-Za-z0-9+/]{60,}|\b(Patient|Encounter|Observation|Practitioner|Condition)\/[\w-]*\d|\b[12](\.\d+){6,}/g;
-const PAGES = ["", "/medications", "/allergies", "/conditions", "/results", "/immunisations", "/notes", "/other"];
 
 const normal = (text) => text.toLowerCase().replace(/\s+/g, " ").trim();
 const shows = (text, fact) => fact.every((choices) => choices.some((it) => normal(text).includes(normal(it))));
@@ -67,20 +65,6 @@ const QUESTIONS = {
     if (lacking) yield ["last notes", !lacking.length, lacking.slice(0, 8)];
   },
 };
-
-/** In the page: extends every list and unfolds everything, except source data and attached files. */
-async function unfoldAll() {
-  const closed = () => [
-    ...[...document.querySelectorAll("main details:not([open]) > summary")].filter(
-      (it) => !/^(Source data|Open “)/.test(it.textContent),
-    ),
-    ...[...document.querySelectorAll("main button")].filter((it) => it.textContent.startsWith("Show more")),
-  ];
-  while (closed().length) {
-    for (const it of closed()) it.click();
-    await new Promise((later) => setTimeout(later, 30));
-  }
-}
 
 async function rawTexts(patient, source, record) {
   const [names, found] = [fhirNames(source), []];
