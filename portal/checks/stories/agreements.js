@@ -47,7 +47,6 @@ export async function family({ stage, alice, registrar, second }) {
   await alice.sees(name);
   await child.click("Sharing");
   await child.sees("Guardian (ref.");
-  await child.click("Repair access");
   await child.fill({ search: "doctor-b", who: { label: "doctor-b (HospitalB)" } });
   await child.click("Give access");
   await alice.go("#/family");

@@ -18,7 +18,10 @@ export const termsOf = (me, { purposes, from, scope, verbs, delegate }) => [
 /** The confirmation after granting access. @param {unknown[]} keyless the records whose keys could not be sent */
 export const given = (keyless) =>
   keyless.length
-    ? t("Access granted, but they cannot open {count} of your records yet. Try “Repair access” under Sharing later.", {
-        count: keyless.length,
-      })
+    ? t(
+        "Access granted, but they cannot open {count} of your records yet. This is tried again whenever you open Sharing.",
+        {
+          count: keyless.length,
+        },
+      )
     : t("Access granted.");

@@ -7,7 +7,6 @@ import { go } from "./shell.js";
 import { day, t } from "./texts.js";
 import { ROLES, said } from "./words.js";
 
-/** @import { Child } from "./dom.js" */
 /** @import { Grant } from "./model.js" */
 /** @import { Session } from "./session.js" */
 /**
@@ -21,8 +20,8 @@ const FOREVER = 253_402_300_800;
 /** @param {Session} me @param {Grant[]} grants */
 export const inForce = (me, grants) => grants.filter((it) => !it.revoked && me.now() < it.until);
 
-/** @param {Session} me @param {Grant} grant @param {Grant[]} lasting @param {Ending} ending @param {Child} [more] further buttons */
-export function permissionRow(me, grant, lasting, ending, more) {
+/** @param {Session} me @param {Grant} grant @param {Grant[]} lasting @param {Ending} ending */
+export function permissionRow(me, grant, lasting, ending) {
   const revoke = (/** @type {Grant} */ one) =>
     ending.revoke(one).catch((error) => error.code === "CR-CC-050" || Promise.reject(error));
   if (grant.effect === "deny") {
@@ -52,7 +51,6 @@ export function permissionRow(me, grant, lasting, ending, more) {
     termsOf(me, grant),
     button(t("Revoke access"), async () => go(outcome(await endAll(), ended()))),
     alike.length > 1 && button(t("Revoke only this permission"), endOne),
-    more,
   );
 }
 

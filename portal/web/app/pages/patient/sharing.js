@@ -21,6 +21,8 @@ import { day, t } from "../../texts.js";
 
 const DAY_SECONDS = 86_400;
 const MANDATE_DAYS = 30;
+/** Lets the page load first. */
+const DELIVERY_DELAY_MS = 2_000;
 
 /** @param {Session} me */
 export async function page(me) {
@@ -30,6 +32,8 @@ export async function page(me) {
     writing(me),
   ]);
   const lasting = inForce(me, grants);
+  // Readers get the keys that they lack. After a failure, the next visit or sign-in tries again.
+  setTimeout(() => location.hash === "#/sharing" && me.person.records.deliverKeys().catch(() => {}), DELIVERY_DELAY_MS);
   return {
     title: t("Sharing"),
     content: [
@@ -44,11 +48,7 @@ export async function page(me) {
         rows(lasting, (it) => grantRow(me, it, lasting), t("You have not shared your chart with anyone.")),
         deferred(mandateRows(me).then((shown) => shown.length > 0 && h("ul", { class: "rows" }, shown))),
         lasting.some((it) => it.effect === "permit") &&
-          faint(
-            t(
-              "Revoking access also stops that person from adding records and sending you messages. If someone cannot open a record that you shared, repair their access.",
-            ),
-          ),
+          faint(t("Revoking access also stops that person from adding records and sending you messages.")),
       ),
       card(t("Share with a clinician"), granting(me, chart.filter(isDocument), lasting)),
       folded(t("Block a clinician"), shuttingOut(me)),
@@ -60,17 +60,11 @@ export async function page(me) {
 
 /** @param {Session} me @param {Grant} grant @param {Grant[]} lasting */
 function grantRow(me, grant, lasting) {
-  const [{ grantee }, { consent }] = [grant, me.person];
-  const again =
-    "subject" in grantee &&
-    button(t("Repair access"), () => consent.handKeysOn(grantee.subject).then((keyless) => go(given(keyless))));
-  return permissionRow(
-    me,
-    grant,
-    lasting,
-    { endAccess: (id) => consent.endAccess(id, circlesOf(me)), revoke: (it) => consent.revoke(it) },
-    again,
-  );
+  const { consent } = me.person;
+  return permissionRow(me, grant, lasting, {
+    endAccess: (id) => consent.endAccess(id, circlesOf(me)),
+    revoke: (it) => consent.revoke(it),
+  });
 }
 
 /** Also for a clinician of the own hospital, who needs no permission to file records. @param {Session} me */
