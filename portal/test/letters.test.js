@@ -27,6 +27,10 @@ test("a cell stays in its row and column, with or without end tags", () => {
   );
 });
 
+test("a footer that is written first is shown last", () => {
+  assert.equal(html("<table><tfoot><tr><td>b<tbody><tr><td>a</table>"), "table(tbody(tr(td(a)))tbody(tr(td(b))))");
+});
+
 test("lists keep their numbers", () => {
   assert.equal(html("<ol start=3><li>a<ul><li>b</ul><li>c</ol>"), "ol3(li(aul(li(b)))li(c))");
 });

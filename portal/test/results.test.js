@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { labelled, periodsOf, scaleOf } from "../web/app/graph/scale.js";
 import { ageOn } from "../web/app/health/age.js";
+import { nameCodes } from "../web/app/health/names.js";
 import { plainRange, plainUnits, withoutRepeats, writtenBounds, writtenQuantity } from "../web/app/health/plain.js";
 
 const DAY_MS = 86_400_000;
@@ -20,7 +21,7 @@ test("UCUM units are written as people write them", () => {
     "m[IU]/L": "mIU/L",
     "umol/L": "µmol/L",
     "110+3/ul": "110+3/µl",
-    "5 units": "5 units",
+    "5 units since Aug": "5 units since Aug",
   };
   for (const [code, plain] of Object.entries(units)) assert.equal(plainUnits(code), plain);
   assert.equal(plainRange("2 mmol/L to 3.4 mmol/L"), "2 to 3.4 mmol/L");
@@ -58,4 +59,15 @@ test("a baby's age is in days, and then in months", () => {
   assert.deepEqual(ageOn("2025-01-02", "2027-01-01"), [23, "month"]);
   assert.deepEqual(ageOn("1961-01-02", "2027-01-01"), [65, "year"]);
   for (const born of ["1961", "2027-01-02", "1961-13-45"]) assert.equal(ageOn(born, "2027-01-01"), undefined);
+});
+
+test("a bare code gets the name that it has elsewhere, unless two systems use it", () => {
+  const codings = [
+    { system: "a", code: "11", display: "Oral route" },
+    { system: "a", code: "22", display: "Left" },
+    { system: "b", code: "22" },
+  ];
+  const entry = { name: "code 22", dose: ["route: code 11 (SNOMED CT)"] };
+  nameCodes([entry], () => codings);
+  assert.deepEqual([entry.name, entry.dose], ["code 22", ["route: Oral route"]]);
 });

@@ -19,7 +19,7 @@ export async function visits(stage) {
   ];
   const [patient, rival] = [await ada.open({ timezoneId: "Asia/Tokyo" }), await ben.open({ timezoneId: "UTC" })];
   const cast = { stage, ada, ben, doc, patient, rival, doctor: await doc.open({ timezoneId: "Asia/Kolkata" }) };
-  for (const part of [publishing, booking, schedule, moving, cancelling, interrupted, paid, metered, requested])
+  for (const part of [publishing, booking, schedule, cancelling, moving, interrupted, paid, metered, requested])
     await part(cast);
 }
 
@@ -92,18 +92,6 @@ async function schedule({ ada, doc, doctor }) {
   await doctor.click("Save");
 }
 
-/** To the next time, and back. */
-async function moving({ ada, doc, patient }) {
-  await patient.go("#/visits");
-  for (const time of [/^13:00/, /^12:30/]) {
-    await patient.click("Move visit");
-    await patient.click(time);
-    await patient.click("Move to this time");
-    await patient.sees("The earlier visit is cancelled.", "A mole <b>has grown</b>");
-    assert.equal((await freeSlots(ada, doc)).length, 4);
-  }
-}
-
 async function cancelling({ doc, patient }) {
   await patient.go("#/visits");
   const booked = `${(await patient.saved("Add to calendar")).buffer}`;
@@ -115,6 +103,18 @@ async function cancelling({ doc, patient }) {
   const cancelled = `${(await patient.saved("Update calendar")).buffer}`;
   assert.ok(cancelled.includes(/UID:.+/.exec(booked)[0]) && cancelled.includes("STATUS:CANCELLED"));
   assert.deepEqual(await doc.person.records.forMe("TREAT"), []);
+}
+
+async function moving({ ada, doc, patient }) {
+  await choose(patient, doc, /^12:30/, "An itching scalp");
+  await patient.click("Book this visit");
+  await patient.click("Move visit");
+  await patient.click(/^13:00/);
+  await patient.click("Move to this time");
+  await patient.sees("The earlier visit is cancelled.", "An itching scalp");
+  assert.match(await patient.page.locator("li", { hasText: "Confirmed" }).innerText(), /13:00/);
+  assert.equal((await freeSlots(ada, doc)).length, 4);
+  await patient.click("Cancel visit");
 }
 
 /** The cancelled time is booked again while no vault takes the reason. The doctor then cancels, and is blocked. */

@@ -49,7 +49,7 @@ export const SUBJECTS = {
     codes:
       "7200002 66590003 15167005 191816009 66214007 26416006 75544000 5602001 31956009 85005007 6525002 55680006 361055000 228366006 228273003 191480000 72109-2 75626-2 75624-7 82667-7 74013-4 5643-2",
     words:
-      "alcohol, alkohol, ethanol, addict, abhängigkeit, suchterkrank, drug abuse, drug use, drug dependence, drug screen, misuse, substance use, substance abuse, opioid dependence, opioid use, opioid abuse, opiate, drogen, entzug, overdose, überdosis, audit-c, cannabis, marijuana, cocaine, kokain, heroin, methamphetamin, " +
+      "alcohol, alkohol, ethanol, addict, suchterkrank, drug abuse, drug use, drug dependence, drug screen, misuse, substance use, substance abuse, opioid dependence, opioid use, opioid abuse, opiate, drogen, entzug, overdose, überdosis, audit-c, cannabis, marijuana, cocaine, kokain, heroin, methamphetamin, " +
       "methadon, buprenorphin, naltrexon, naloxon, nalmefen, acamprosat, disulfiram, lofexidin, suboxone, subutex",
   },
 };

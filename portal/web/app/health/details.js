@@ -31,12 +31,12 @@ const NOT_CLINICAL = ["narrative link", "copyright"];
 const SAYS_NOTHING =
   /^(not in this chart|nicht in dieser Akte|code 0|–)$|^(why there is no value|Grund für den fehlenden Wert): [^,]*$/i;
 
-/** Every field is in one of the two lists. @param {Entry} entry */
+/** Every field is in one of the two lists, unless it only repeats its label or the entry's name. @param {Entry} entry */
 export function detailsOf(entry) {
   const all = (entry.details ?? [])
     .filter((it) => !it.technical && !NOT_CLINICAL.includes(it.key ?? "") && !isWritten(entry, it))
     .map((it) => ({ ...it, text: localTimes(withoutRepeats(it.text, it.label)) }))
-    .filter((it) => it.text.toLowerCase() !== entry.name.toLowerCase());
+    .filter((it) => ![entry.name, it.label].some((known) => known.toLowerCase() === it.text.toLowerCase()));
   const layout = LAYOUTS.find(([types]) => types.test(entry.type))?.[1];
   const order = [...(layout ?? []), ...ALWAYS];
   const isMain = (/** @type {Detail} */ { key = "", text }) =>

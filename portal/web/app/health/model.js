@@ -2,8 +2,9 @@
 // The result is plain data, so a stored copy can be shown without loading or running the model.
 
 import { fileLayout } from "../letters/read.js";
-import { attachmentBytes, buildChart, isAbnormal, medicationGroups, rangeOf } from "../sdk/care.js";
+import { attachmentBytes, buildChart, isAbnormal, medicationGroups, rangeOf, resourceOf } from "../sdk/care.js";
 import { kinOf } from "./contacts.js";
+import { nameCodes } from "./names.js";
 import { writtenBounds } from "./plain.js";
 import { allEntries } from "./topics.js";
 import { traitsOf } from "./traits.js";
@@ -29,6 +30,7 @@ export async function chartFrom(input, names) {
     }
   }
   for (const entry of medicationGroups(chart).supplied) Object.assign(entry, { isSupply: true });
+  nameCodes(allEntries(chart), resourceOf);
   markConflicts(chart);
   chart.kin = kinOf(chart);
   return chart;

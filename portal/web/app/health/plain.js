@@ -12,7 +12,7 @@ const UNITS = [
   [/\{1\.73_?m2\}/g, "1.73 m2"],
   [/\{(\w+)\}(?=\/)/g, "$1"],
   [/ ?\{[^{}]{0,40}\}(?=$|\s)/g, " "],
-  [/(?<![a-z])u(?=(mol|g|L|l|IU|U)\b)/g, "µ"],
+  [/(?<![a-zA-Z])u(?=(mol|g|L|l|IU|U)\b)/g, "µ"],
   [/(?<![a-z])(c?m)2\b/g, "$1²"],
   [/(?<![a-z])mm3\b/g, "mm³"],
 ];
@@ -48,7 +48,7 @@ export function writtenQuantity(text) {
 }
 
 /** Labels that only say how a value was packed, in both languages of the chart. */
-const EMPTY_LABELS = /(^|\(|\| |: )(?:name|code specification|value identifier|cyehr ext \w+|bezeichnung): /gi;
+const EMPTY_LABELS = /(^|\(|\| |: )(?:name|code specification|value identifier|cyehr ext \w+|Bezeichnung): /g;
 
 /** Drops a label that repeats the field's own, and a name in brackets that repeats the name before it. @param {string} text @param {string} [label] */
 export function withoutRepeats(text, label = "") {

@@ -1,6 +1,6 @@
 // Test results, by day and by panel.
 
-import { groupBy } from "../../../../sdk/javascript/src/care/values.js";
+import { grouped } from "../../../../sdk/javascript/src/health/chart.js";
 import { filled, h } from "../dom.js";
 import { card, faint, rows } from "../parts.js";
 import { plain } from "../search.js";
@@ -76,7 +76,7 @@ function cardsOf(view, results, vitalSigns) {
       resultsOf(series).flatMap((it) => it.sources.map(({ resource }) => [resource, series])),
     ),
   );
-  const days = [...groupBy(tests, (it) => writtenDay(dateOf(it.latest[0])))];
+  const days = [...grouped(tests, (it) => writtenDay(dateOf(it.latest[0])))];
   return [
     list(t("Critical results"), [...results, ...vitalSigns].filter(isCritical)),
     days.length > 0 &&
@@ -92,7 +92,7 @@ function cardsOf(view, results, vitalSigns) {
 
 /** A report or panel of that day heads its results. @param {ChartView} view @param {string} day @param {Series[]} all @param {Map<string, Series>} panels by resource */
 function dayCard(view, day, all, panels) {
-  const groups = groupBy(all, ({ latest }) => panels.get(latest[0].sources.find((it) => it.partOf)?.partOf ?? ""));
+  const groups = grouped(all, ({ latest }) => panels.get(latest[0].sources.find((it) => it.partOf)?.partOf ?? ""));
   const lists = [...groups]
     .sort(([a], [b]) => Number(!!a) - Number(!!b))
     .map(([panel, members]) => {

@@ -33,6 +33,8 @@ class Builder {
   root = part("div");
   /** @type {Open[]} */
   open = [{ name: "", into: this.root, marks: [] }];
+  /** A table's footer stays last, although it may be written before the body. */
+  footers = new Set();
 
   /** @param {Map<string, string>} rules the declarations of the letter's style sheets, by class, id or element */
   constructor(rules) {
@@ -64,6 +66,7 @@ class Builder {
     if (this.open.length >= DEPTH_MAX && !tag && !marks.length) return;
     if (this.open.length >= DEPTH_MAX) this.open.pop();
     const into = tag ? this.#block(tag, attributes) : this.top.into;
+    if (name === "tfoot") this.footers.add(into);
     this.open.push({ name, into, marks });
   }
 
@@ -104,7 +107,8 @@ class Builder {
       this.open.push({ name: parent, into: this.#block(parent, new Map()), marks: [] });
     const isItem = tag === "li" && ["ul", "ol"].includes(this.top.into.tag);
     const made = { ...part(tag === "li" && !isItem ? "div" : tag), ...numbersOf(tag, attributes) };
-    (parent ? this.open[this.#index(parent)].into : isItem ? this.top.into : this.#place()).children.push(made);
+    const { children } = parent ? this.open[this.#index(parent)].into : isItem ? this.top.into : this.#place();
+    children.splice(tag === "tbody" && this.footers.has(children.at(-1)) ? -1 : children.length, 0, made);
     return made;
   }
 

@@ -13,7 +13,7 @@ import { unlessOlderPeer } from "./refusals.js";
 /** Records that one `records:OpenMine` opens. */
 const OPENED_MAX = 100;
 
-/** @template T @param {T[]} all @param {(one: T) => string} key @returns {Map<string, T[]>} */
+/** @template T, K @param {T[]} all @param {(one: T) => K} key @returns {Map<K, T[]>} */
 export function grouped(all, key) {
   const groups = new Map();
   for (const one of all) (groups.get(key(one)) ?? groups.set(key(one), []).get(key(one))).push(one);

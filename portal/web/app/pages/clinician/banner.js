@@ -28,7 +28,7 @@ export async function bannerOf(health, mayRead) {
   const sex = Object.hasOwn(SEXES, gender ?? "") ? said(SEXES, gender) : mayRead && t("Sex not recorded");
   const kin = chart.kin.slice(0, KIN_SHOWN).map(apart).join("; ");
   return bannerFrom(
-    identity,
+    identity.names.length || !mayRead ? identity : { ...identity, name: t("Patient (name not available)") },
     { age: ageText(identity.birthDate, deceased, me.now()), sex, isShared: health.records.length > 0 },
     deceased && tag(deceased === true ? t("Deceased") : t("Died {day}", { day: writtenDay(deceased) }), "danger"),
     kin && h("span", {}, t("Next of kin: {names}", { names: kin })),
