@@ -38,7 +38,8 @@ const isHarm = (name) => hasPhrase(name, HARMS) && hasPhrase(name, CAUSES) && in
 /** A text without clauses such as "tolerates cefalexin". @param {string} text */
 function untolerated(text) {
   const isTolerated = (/** @type {string} */ clause) =>
-    TOLERATED.split(",").some((it) => `${words(clause).join(" ")} `.startsWith(`${it} `)) && !hasPhrase(clause, "but,except");
+    TOLERATED.split(",").some((it) => `${words(clause).join(" ")} `.startsWith(`${it} `)) &&
+    !hasPhrase(clause, "but,except");
   return text
     .split(/[(),;.]/)
     .filter((it) => !isTolerated(it))

@@ -30,7 +30,9 @@ function groups(facts, isByTime) {
 
 /** A correction may correct the time as well. But two samples can share an order number, so both results count. @param {Fact[]} facts */
 function notePossibleCorrections(facts) {
-  const pairs = groups(facts, false).map((it) => ordered([...it])).filter((it) => it.length === 2);
+  const pairs = groups(facts, false)
+    .map((it) => ordered([...it]))
+    .filter((it) => it.length === 2);
   for (const [older, newest] of new Map(pairs.map(([one, other]) => [other, one])))
     if (CORRECTED.includes(newest.status) && !CORRECTED.includes(older.status) && !older.isReplaced)
       older.remark((w) => w.say("may have been corrected to {0}", valuesText(w.entry(newest), w)));
@@ -60,7 +62,13 @@ function keysOf(fact, isByTime) {
   const identifiers = STAGES.includes(fact.status) ? items(resource.identifier) : [];
   const key = (/** @type {Fhir} */ { system, value }) => {
     const test = fact.tokens.toSorted()[0] ?? fact.name.toLowerCase();
-    const context = [fact.type, fact.items[0].isByPractitioner, fact.finding, fact.detail("site"), isByTime && plain.date];
+    const context = [
+      fact.type,
+      fact.items[0].isByPractitioner,
+      fact.finding,
+      fact.detail("site"),
+      isByTime && plain.date,
+    ];
     return `(${JSON.stringify([system, value, test, context])}`;
   };
   const named = identifiers.filter((it) => typeof it?.system === "string" && typeof it.value === "string");

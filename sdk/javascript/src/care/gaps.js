@@ -1,8 +1,8 @@
 // What a chart is known to lack: records that give nothing, and references that lead nowhere.
 
 import { contentsOf } from "./names.js";
-import { EMPTY_WORDS, SECTIONS } from "./tables.js";
 import { hasOtherNumber } from "./subject.js";
+import { EMPTY_WORDS, SECTIONS } from "./tables.js";
 import { compact, distinct, ensure, firstText, inKeyOrder, items, sortedBy, texts, word, words } from "./values.js";
 import { PLAIN } from "./wording.js";
 

@@ -34,7 +34,8 @@ export const PHRASES = {
   "(entry dated {0})": "(Eintrag vom {0})",
   "(entry dated {0}, end date {1})": "(Eintrag vom {0}, Enddatum {1})",
   "may have been corrected to {0}": "möglicherweise korrigiert auf {0}",
-  "{0} has entries with another record number. Check whose they are.": "{0} enthält Einträge mit einer anderen Patientennummer. Prüfen Sie, zu wem sie gehören.",
+  "{0} has entries with another record number. Check whose they are.":
+    "{0} enthält Einträge mit einer anderen Patientennummer. Prüfen Sie, zu wem sie gehören.",
   "The patient's registrations differ in name or birth order. Check that all records are of one person.":
     "Die Stammdaten unterscheiden sich im Namen oder in der Geburtsreihenfolge. Prüfen Sie, ob alle Einträge zu derselben Person gehören.",
   "The drug is named in a flag, or in the text of an allergy. Read it before ordering.":
