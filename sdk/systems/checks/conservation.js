@@ -14,7 +14,7 @@ const [PAIRS, SYNTHEA_PATIENTS] = [process.env.PAIRS, process.env.SYNTHEA_PATIEN
 const SEED = process.env.SEED || "1";
 const PAIRS_PER_PATIENT = 100;
 const VIEWS = { $chart: chartView, $summary: summaryView };
-const LOSSES_REPORTED_MAX = 4;
+const LOSSES_REPORTED_MAX = 8;
 
 /** @typedef {{ id: string, label: string, facts: import("./conservation/facts.js").Fact[], person?: any }} Subject */
 
@@ -56,7 +56,8 @@ async function verdicts(get, subjects) {
 function figure(verdict) {
   const { operation, shown, counted, listed, lost } = verdict;
   expect(passes(verdict), `${operation} loses ${lost.length} facts and lists ${listed.length} as missing`);
-  for (const it of lost.slice(0, LOSSES_REPORTED_MAX))
+  const oneOfEachChart = new Map(lost.map((it) => [it.where, it]));
+  for (const it of [...oneOfEachChart.values()].slice(0, LOSSES_REPORTED_MAX))
     expect(false, `${operation}, ${it.where}, ${it.label}: ${it.lacks}`);
   const past = counted.length > 0 ? `, counts ${counted.length} past medications` : "";
   return `${operation} shows ${shown.length}${past}, lists ${listed.length} as missing and loses ${lost.length}`;

@@ -8,7 +8,8 @@ import { factsOf } from "./facts.js";
  * @typedef {{ path: string, patients: SourcePatient[] }} Source A file or directory that one EHR would export.
  */
 
-const EXAMPLE_SETS = ["us-core-examples", "converted-charts", "ips", "fhir-r4-examples"];
+export const OUTSIDE_SETS = ["outside-charts", "converted-charts", "converted-charts-2"];
+const EXAMPLE_SETS = [...OUTSIDE_SETS, "us-core-examples", "ips", "fhir-r4-examples"];
 const SYNTHEA = "synthea-r4";
 
 /**
@@ -38,7 +39,8 @@ export function sources(data, work, syntheaCount) {
 
 const hasPatient = (file) => file.entries.some((it) => it.resource.resourceType === "Patient");
 
-function filesOf(data, set) {
+/** @param {string} data @param {string} set */
+export function filesOf(data, set) {
   const names = readdirSync(`${data}/${set}`).filter((it) => it.endsWith(".json") && it !== "package.json");
   return names.sort().map((name) => {
     const path = `${data}/${set}/${name}`;
@@ -57,11 +59,12 @@ function patientsOf(label, files) {
   const byAddress = new Map(entries.flatMap((it) => addresses(it).map((address) => [address, it.resource])));
   const resolve = (reference) => byAddress.get(reference);
   const resources = entries.map((it) => it.resource);
-  return resources
-    .filter((it) => it.resourceType === "Patient")
-    .map((patient) => {
+  return entries
+    .filter((it) => it.resource.resourceType === "Patient")
+    .map(({ resource: patient, fullUrl }) => {
+      const id = patient.id ?? fullUrl?.replace("urn:uuid:", "");
       const own = resources.filter((it) => resolve((it.subject ?? it.patient)?.reference) === patient);
-      return { id: patient.id, label: `${label} Patient/${patient.id}`, facts: factsOf(own, resolve) };
+      return { id, label: `${label} Patient/${id}`, facts: factsOf(own, resolve) };
     })
     .filter((it) => it.facts.length > 0);
 }

@@ -8,7 +8,8 @@ const list = (value) => value ?? [];
 export function chartView(chart) {
   const latest = [...list(chart.results), ...list(chart.vitalSigns)].flatMap((it) => list(it.latest));
   latest.push(...list(chart.directives).filter((it) => it.type === "Observation"));
-  const lists = { allergy: chart.allergies, medication: chart.medications, problem: chart.problems, result: latest };
+  const problems = [...list(chart.problems), ...list(chart.other).filter((it) => it.type === "Condition")];
+  const lists = { allergy: chart.allergies, medication: chart.medications, problem: problems, result: latest };
   return {
     entries: Object.entries(lists).flatMap(([kind, all]) => list(all).map((it) => ({ kind, text: entryText(it) }))),
     missing: list(chart.missing).map((it) => [it.text, ...list(it.types)].join(" ")),
@@ -43,6 +44,8 @@ const SECTION_KINDS = {
 /** The sections that the IPS has no code for, by their titles. */
 const OWN_SECTION_KINDS = {
   "Medication last dispensed or given": ["medication"],
+  "Replaced orders": ["medication"],
+  "Family history and other people": ["problem"],
   "Inactive allergies": ["allergy"],
   "Ruled out": ["allergy", "problem"],
 };

@@ -13,6 +13,12 @@ pub(super) const CHECKS: &[Check] = &[
         work: |it| Box::pin(script(it, "questions")),
     },
     Check {
+        name: "portal-outside",
+        group: "portal",
+        goal: "Every page of the charts in three outside data sets is readable on a wide and on a narrow screen",
+        work: |it| Box::pin(script(it, "outside")),
+    },
+    Check {
         name: "portal-emergency",
         group: "portal",
         goal: "Three steps lead from a patient's QR card to her allergies and medications",
