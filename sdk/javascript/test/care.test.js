@@ -94,6 +94,7 @@ test("an entry leads to its resource, visit, attachment and range", async () => 
     valueQuantity: { value: 6, unit },
     referenceRange: [{ low: { value: 0, unit: "g" }, high: { value: 5.1, unit: "g" } }],
   });
+  const flagged = (system) => ({ ...measured("g"), interpretation: [{ coding: [{ system, code: "N" }] }] });
   const input = inputOf([
     { resourceType: "Encounter", id: "e" },
     {
@@ -105,7 +106,11 @@ test("an entry leads to its resource, visit, attachment and range", async () => 
     {
       resourceType: "Observation",
       ...measured("g"),
-      component: [measured("mmol"), { ...measured("g"), interpretation: [{ text: "N" }] }],
+      component: [
+        measured("mmol"),
+        flagged("http://terminology.hl7.org/CodeSystem/v3-ObservationInterpretation"),
+        flagged("urn:example:local"),
+      ],
     },
   ]);
   for (const display of [undefined, { language: "de" }]) {
@@ -118,8 +123,9 @@ test("an entry leads to its resource, visit, attachment and range", async () => 
       { low: 0, high: 5.1 },
       {},
       { low: 0, high: 5.1 },
+      { low: 0, high: 5.1 },
     ]);
-    assert.deepEqual([result, ...result.components].map(care.isAbnormal), [true, false, false]);
+    assert.deepEqual([result, ...result.components].map(care.isAbnormal), [true, false, false, true]);
   }
 });
 
