@@ -1,12 +1,13 @@
 // A patient's first day, and the same person on a second browser.
 
+import { daysAhead } from "../resources.js";
 import { numberOf, signIn, signUp } from "./sign-up.js";
 
 const RESULT = {
   resourceType: "Observation",
   status: "final",
   code: { text: "Haemoglobin" },
-  effectiveDateTime: "2026-11-30",
+  effectiveDateTime: daysAhead(-2),
   valueQuantity: { value: 11.2, unit: "g/dL" },
   referenceRange: [{ low: { value: 12, unit: "g/dL" }, high: { value: 15.5, unit: "g/dL" } }],
 };
@@ -37,7 +38,7 @@ export async function firstDay(stage) {
     "--kind",
     "result",
     "--date",
-    "2026-11-30",
+    RESULT.effectiveDateTime,
     "--source",
     "Central laboratory",
   );
@@ -54,7 +55,7 @@ export async function firstDay(stage) {
   await patient.sees("Haemoglobin", "11.2 g/dL");
   await patient.click("Documents");
   await patient.click(blood);
-  await patient.sees("11.2 g/dL", /Reference range: 12.* to 15.5/, "Below range");
+  await patient.sees("11.2 g/dL", "Range: 12 to 15.5 g/dL", "Below range");
   await patient.shot("record");
   await patient.click("Documents");
   await patient.click(letter);
