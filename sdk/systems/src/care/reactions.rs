@@ -14,8 +14,8 @@ const CAUSES: &str = "due to,induced,caused by,secondary to";
 /// A clause that begins like this says that there is no reaction.
 const TOLERATED: &str = "tolerates,not allergic,no allergy,no allergic,no known allergy,no history of allergy,no adverse,no rash,\
     no side effects,allergy ruled out";
-/// Other reasons for a stop that are reactions.
-const INTOLERANCES: &str = "not tolerated,side effect,side effects,adverse effect,adverse effects";
+/// Another reason for a stop that is a reaction. A drug that is stopped for "side effects" is often started again on purpose.
+const INTOLERANCES: &str = "not tolerated";
 /// "Mother has noticed a rash" is about the patient.
 const REPORTED: &str = "noticed,observed,reported,said,seen,told";
 /// A family history with one of these words may be about the patient too.
