@@ -2,6 +2,7 @@
 
 use std::fs::File;
 use std::path::PathBuf;
+use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
@@ -89,20 +90,32 @@ fn invalid(cause: &str) -> Failure {
     Failure::new(Code::Argument, cause).hint("see `carecord backup schedule --help`")
 }
 
-/// Keeps the host's other nodes from taking the same backup. `None` if one of them has the lock.
+/// Lets one process at a time take the host's scheduled backups. `None` if another has the lock.
+///
+/// The lock is on the directory, because a change of the schedule replaces its file.
 pub(crate) fn try_lock(dir: &NetworkDir) -> Option<File> {
-    File::open(dir.backup_schedule()).ok().filter(|it| it.try_lock().is_ok())
+    File::open(dir.root()).ok().filter(|it| it.try_lock().is_ok())
+}
+
+/// Waits for a backup that a node is taking, and then for a second in which none has begun.
+async fn lock(dir: &NetworkDir) -> Outcome<File> {
+    let locked = File::open(dir.root()).and_then(|it| it.lock().map(|()| it));
+    let locked = locked.map_err(|error| Failure::file(dir.root(), &error))?;
+    // A backup is named after its second.
+    if dir.backup_schedule().exists() {
+        tokio::time::sleep(Duration::from_secs(1)).await;
+    }
+    Ok(locked)
 }
 
 /// Stores a schedule and takes its first backup, so that a mistake shows at once. If that fails, the earlier schedule stays.
 pub(crate) async fn start(session: &Session, settings: &Settings) -> Outcome<PathBuf> {
     let dir = session.dir();
-    let path = dir.backup_schedule();
+    let (path, _alone) = (dir.backup_schedule(), lock(dir).await?);
     let earlier = path.exists().then(|| read_text(&path)).transpose()?;
     settings.prepare_target()?;
     // The first backup must contain the schedule, or a host that is restored from it would take no more.
     settings.save(dir)?;
-    let _alone = try_lock(dir);
     let first = take(session, settings).await;
     if first.is_err() {
         earlier.map_or_else(|| Settings::remove(dir), |it| replace_file(&path, it.as_bytes()))?;
@@ -161,6 +174,17 @@ fn expired(settings: &Settings) -> Outcome<Vec<PathBuf>> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[tokio::test]
+    async fn a_replaced_schedule_keeps_its_lock() {
+        let root = tempfile::tempdir().unwrap();
+        let dir = NetworkDir::new(root.path()).unwrap();
+        let alone = lock(&dir).await.unwrap();
+        replace_file(&dir.backup_schedule(), b"").unwrap();
+        assert!(try_lock(&dir).is_none());
+        drop(alone);
+        assert!(try_lock(&dir).is_some());
+    }
 
     #[test]
     fn incomplete_backups_never_displace_complete_ones_and_foreign_ones_stay() {

@@ -32,7 +32,9 @@ pub(super) fn start(config_file: &Path, registry: &Registry) {
         let mut retry_at = 0;
         loop {
             std::thread::sleep(PAUSE);
-            if let Ok(Some(settings)) = Settings::load(&dir)
+            // A command replaces the schedule only while it has the lock.
+            if let Some(_alone) = schedule::try_lock(&dir)
+                && let Ok(Some(settings)) = Settings::load(&dir)
                 && now_unix_s() >= retry_at
                 && let Err(failure) = take_if_due(&dir, &settings)
             {
@@ -49,7 +51,6 @@ pub(super) fn start(config_file: &Path, registry: &Registry) {
 }
 
 fn take_if_due(dir: &NetworkDir, settings: &Settings) -> Outcome<()> {
-    let Some(_alone) = schedule::try_lock(dir) else { return Ok(()) };
     // A time in the future comes from a wrong clock, and must not stop the schedule.
     let is_recent =
         |last: i64| (0..settings.interval_s()).contains(&now_unix_s().saturating_sub(last));

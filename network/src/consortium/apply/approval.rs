@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use carecord_health::vocabulary::OrgKind;
 
 use super::Run;
+use crate::backup::schedule::Settings;
 use crate::consortium::file::Own;
 use crate::consortium::observed::Observed;
 use crate::consortium::plan::Step;
@@ -76,12 +77,21 @@ impl Run<'_> {
                 let count = 1 + seen.members.values().filter(|it| it.orders).count();
                 format!("with orderer number {count}; three or five are best")
             }
+            Step::Backups(_) => {
+                let Settings { to, every, keep, .. } = Settings::load(self.dir).ok()??;
+                format!("now: to {to:?} every {every}, and keep {keep}")
+            }
             Step::Retention(new) => {
                 let old = seen
                     .retention
                     .iter()
                     .find(|it| (&it.jurisdiction, it.kind) == (&new.jurisdiction, new.kind))?;
                 format!("now: {}", Step::Retention(old))
+            }
+            Step::Jurisdiction(_, code)
+                if self.own.file.retention.iter().all(|it| it.get_ref().jurisdiction != **code) =>
+            {
+                "it has no retention period, so records can be erased at once".to_owned()
             }
             Step::Jurisdiction(member, _) => {
                 format!("now: {}", seen.members.get(member.name())?.jurisdiction.as_ref()?)
