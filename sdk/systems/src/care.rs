@@ -20,6 +20,7 @@ mod drugs;
 mod entry;
 mod flags;
 mod gaps;
+mod given_names;
 mod measurement;
 mod merging;
 pub(crate) mod model;
@@ -44,5 +45,6 @@ mod vectors;
 pub(crate) mod warnings;
 mod when;
 
-pub(crate) use drugs::words;
+pub(crate) use drugs::{is_among, words};
+pub(crate) use given_names::PLACEHOLDERS;
 pub(crate) use text::escaped;

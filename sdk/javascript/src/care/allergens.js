@@ -11,6 +11,7 @@ import {
   HARMS,
   INTOLERANCES,
   MATCHES_MAX,
+  REMEDIES,
   SEVERE,
   TOLERATED,
   VAGUE,
@@ -33,17 +34,25 @@ const isReaction = ({ codes, name }) =>
   codes.some((it) => it.system?.includes("icd-10") && it.code.startsWith(ALLERGY_STATUS)) ||
   ((namesReaction(name) || isHarm(name)) && !isFamilyHistory(name));
 /** @param {string} name */
-const isHarm = (name) => hasPhrase(name, HARMS) && hasPhrase(name, CAUSES) && ingredients(name).length > 0;
+const isHarm = (name) => hasPhrase(name, HARMS) && hasPhrase(name, CAUSES) && ingredients(untolerated(name)).length > 0;
 
-/** A text without clauses such as "tolerates cefalexin". @param {string} text */
-function untolerated(text) {
-  const isTolerated = (/** @type {string} */ clause) =>
-    TOLERATED.split(",").some((it) => `${words(clause).join(" ")} `.startsWith(`${it} `)) &&
-    !hasPhrase(clause, "but,except");
-  return text
+/** A text without clauses such as "tolerates cefalexin" and "treated with adrenaline". @param {string} text */
+const untolerated = (text) =>
+  text
     .split(/[(),;.]/)
-    .filter((it) => !isTolerated(it))
+    .flatMap(accusingPart)
     .join(",");
+
+/** The part of a clause that can name the cause of a reaction. In doubt, that is all of it. @param {string} clause */
+function accusingPart(clause) {
+  const said = `${words(clause).join(" ")} `;
+  if (said.startsWith("treated with ") && hasPhrase(clause, REMEDIES)) return [];
+  const opening = TOLERATED.split(",").find((it) => said.startsWith(`${it} `));
+  if (!opening) return [clause];
+  // "Not allergic to X but anaphylaxis with Y" clears X. "Tolerates X but only with Y" does not.
+  const rest = clause.split(" but ").slice(1).join(" but ");
+  if (opening.includes("allerg") && namesReaction(rest) && ingredients(rest).length > 0) return [rest];
+  return hasPhrase(clause, "but,except") ? [clause] : [];
 }
 
 /** Whether a drug is no longer taken because of a reaction to it. @param {Fact} fact */

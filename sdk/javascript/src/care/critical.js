@@ -2,7 +2,7 @@
 
 import { compareDecimals } from "./decimal.js";
 import { valuesText } from "./measurement.js";
-import { isValid } from "./series.js";
+import { isSettled, isValid } from "./series.js";
 import { LOINC } from "./tables.js";
 import { converted } from "./units.js";
 import { compare, groupBy, joined } from "./values.js";
@@ -27,10 +27,14 @@ export function criticalResults(all) {
     // Laboratories differ in what they call critical.
     const isCritical = (/** @type {Fact} */ it) => it.isCritical || isNoBetter(it, lastCritical.get(test));
     const facts = same.map((it) => it.fact);
-    const last = latestOf(facts.filter((it) => it.plain.date && isValid(it)).map((it) => it.when));
+    const last = latestOf(facts.filter(canEndAlert).map((it) => it.when));
     return facts.filter((it) => isCritical(it) && it.status !== "cancelled" && !isBefore(it.when, last)).map(alertOf);
   });
 }
+
+/** A preliminary number has been measured. A preliminary "no growth" can still turn positive. @param {Fact} fact */
+const canEndAlert = (fact) =>
+  isValid(fact) && !!fact.plain.date && (!!fact.plain.quantity || fact.isCritical || isSettled(fact));
 
 /** @param {Fact} fact @param {Fact} [critical] */
 function isNoBetter({ plain: { quantity } }, critical) {

@@ -1,9 +1,10 @@
 // Who the patient is, and where the hospitals disagree about that.
 
+import { givenNamesDiffer } from "./given-names.js";
 import { humanName } from "./names.js";
 import { haveDifferentNumbers } from "./owner.js";
 import { COMPARED_MAX, FILLED, POOLED } from "./tables.js";
-import { clean, compact, distinct, items, joined, sortedBy, sortedJson, string, texts, words } from "./values.js";
+import { clean, compact, distinct, items, joined, sortedBy, sortedJson, string } from "./values.js";
 
 /** @import { Item } from "./item.js" */
 /** @import { Finding } from "./model.js" */
@@ -62,21 +63,12 @@ export function personAlerts(registrations) {
   ];
 }
 
-/** One differing part of a name is usually a marriage or a short form, unless the patient is a twin. @param {Fhir} one @param {Fhir} other */
+/** Another family name is usually a marriage. Another given name may be that of a twin, whom few systems mark as one. @param {Fhir} one @param {Fhir} other */
 function mayBeTwo(one, other) {
-  const differ = (/** @type {string} */ path) => {
-    // Names in another script cannot be compared.
-    const [own, others] = [one, other].map((it) =>
-      texts(it, path)
-        .flatMap(words)
-        .filter((part) => /^\w+$/.test(part)),
-    );
-    return own.length > 0 && others.length > 0 && !own.some((it) => others.includes(it));
-  };
   const orders = [one, other].map((it) => it.multipleBirthInteger).filter((it) => Number.isSafeInteger(it) && it >= 0);
   const isTwin = orders.length === 1 || (!orders.length && [one, other].some((it) => it.multipleBirthBoolean === true));
   const isMerged = one.link !== undefined || other.link !== undefined;
-  return !isMerged && (distinct(orders).length > 1 || (differ("name.given") && (isTwin || differ("name.family"))));
+  return !isMerged && (distinct(orders).length > 1 || givenNamesDiffer(one, other, isTwin));
 }
 
 /** @param {Item[]} registrations @returns {Finding[]} */

@@ -2,7 +2,7 @@
 
 import { isGeneral, token } from "./concept.js";
 import { compareDecimals } from "./decimal.js";
-import { FAILURES, FUTURE_MAX_S, LOINC, NEUTRAL_WORDS, QUALIFIERS, UNSETTLED } from "./tables.js";
+import { FAILURES, FUTURE_MAX_S, INTERIM, LOINC, NEUTRAL_WORDS, QUALIFIERS, UNSETTLED } from "./tables.js";
 import { converted, scaleOf } from "./units.js";
 import { distinct, ensure, groupBy, hasPhrase, inKeyOrder, joined, sortedBy, sortedJson, words } from "./values.js";
 import { isBefore } from "./when.js";
@@ -134,7 +134,7 @@ function historyOf(facts) {
     preferring([...valid], (it) => it.plain.quantity),
     (it) => it.plain.date,
   );
-  const last = candidates.find((it) => !UNSETTLED.includes(it.status)) ?? candidates[0] ?? facts[0];
+  const last = candidates.find(isSettled) ?? candidates[0] ?? facts[0];
   // Reports with one code can be about different organs, so each conclusion stays.
   const conclusions = new Set([""]);
   const isAllReplaced = facts.every((it) => it.isReplaced);
@@ -164,6 +164,9 @@ export function hasValue(fact) {
     value || components?.some((it) => it.value) || fact.detail("includes") || attachments?.some((it) => !it.absent);
   return !!found && fact.resource.dataAbsentReason === undefined;
 }
+
+/** Whether the laboratory has finished with it. @param {Fact} fact */
+export const isSettled = (fact) => !UNSETTLED.includes(fact.status) && !hasPhrase(fact.plain.value ?? "", INTERIM);
 
 /** Whether a result can take the place of an older one. @param {Fact} fact */
 export function isValid(fact) {

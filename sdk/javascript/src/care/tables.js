@@ -53,6 +53,8 @@ export const FLAG_WORDS = "critical,critically,panic,high,low,normal,abnormal,ab
 /** @type {[string, string, string, string][]} */
 export const SECTIONS = [["48765-2", "allergies", "Allergy", "AllergyIntolerance"],["10160-0", "medications", "Medication", "MedicationStatement"],["11450-4", "problems", "Problem", "Condition"],];
 export const EMPTY_WORDS = "no none not known nka nkda information available data recorded documented on file for this section active current drug allergy allergies medication medications problem problems";
+export const PLACEHOLDERS = "baby babyboy babygirl boy girl infant newborn unknown";
+export const SHORT_FORMS = "abigail abby gail,alexander alexandra sandy sasha sandra,andrew andy drew,anthony antonia tony toni,catherine katherine kathleen katharina kate katie kathy kitty,charles charlie chuck,charlotte lottie,dorothy dot dolly,edward eddie ted ned,elizabeth elisabeth liz lizzie beth betty betsy lisa,francis franz frank,frederick friedrich freddie fritz,henry harry hank,james jim jimmy jamie,john jack johnny,johannes hans,joseph josef joe sepp,lawrence larry,margaret margarete maggie meg peggy greta,mary molly polly,michael mike mick,nicholas nick,patricia patty trish,rebecca becky,richard rick dick,robert bob bobby,sarah sally,stephen steven steve,susan sue,theodore ted teddy,thomas tom tommy,victoria vicky,william bill billy liam";
 export const PRODUCTS_MAX = 100;
 export const CONCEPTS = ["code","event","vaccineCode","medicationCodeableConcept","type","relationship","description","category",];
 export const TITLES = ["title", "deviceName.name", "name"];
@@ -64,6 +66,7 @@ export const SEVERE = "anaphylaxis,anaphylactic,anaphylactoid,anaphylaxie,angioe
 export const HARMS = "dress,agranulocytosis,neutropenia,rhabdomyolysis,myopathy,rash,eruption,urticaria,hives,hepatitis,liver injury,pancreatitis,bronchospasm,torsades,malignant hyperthermia,neuroleptic malignant";
 export const CAUSES = "due to,induced,caused by,secondary to";
 export const TOLERATED = "tolerates,not allergic,no allergy,no allergic,no known allergy,no history of allergy,no adverse,no rash,no side effects,allergy ruled out";
+export const REMEDIES = "adrenaline,epinephrine,epipen,hydrocortisone,prednisolone,prednisone,methylprednisolone,dexamethasone,betamethasone,steroids,antihistamine,antihistamines,cetirizine,loratadine,diphenhydramine,chlorphenamine,salbutamol,albuterol";
 export const INTOLERANCES = "not tolerated";
 export const REPORTED = "noticed,observed,reported,said,seen,told";
 export const OWN = "personal,patient,pt,own,self,also";
@@ -85,6 +88,7 @@ export const QUALIFIERS = "left right links rechts fasting random peak trough pr
 export const FUTURE_MAX_S = 2 * 86_400;
 export const FAILURES = "unknown,rejected,cancelled,canceled,pending,insufficient,inadequate,unsatisfactory,invalid,indeterminate,inconclusive,hemolyzed,haemolysed,clotted,contaminated,qns,tnp,unable,not done,not performed,not sufficient,see note,see notes,see comment,see comments,see below,see report,specimen lost,sample lost,in process,in progress,to follow,n a,not available,not applicable,not tested,not received,no result";
 export const UNSETTLED = ["registered", "preliminary", "partial"];
+export const INTERIM = "to date,so far,thus far,bisher,bislang";
 export const ENTERED_IN_ERROR = "entered in error";
 export const FORBIDDEN = "must not be given";
 /** @type {[string, string][]} */

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::decimal::Decimal;
-use super::drugs::words;
+use super::drugs::{is_among, words};
 use super::entry::Entry;
 use super::when::When;
 use crate::resource::{at, texts, word};
@@ -76,7 +76,7 @@ fn hours_of_step(dosage: &Value) -> i64 {
 
 /// Of a number of some unit of time, rounded down.
 pub(super) fn in_hours(count: &Decimal, unit: &str) -> Option<i64> {
-    let (_, each) = HOURS.iter().find(|(names, _)| names.split(' ').any(|it| it == unit))?;
+    let (_, each) = HOURS.iter().find(|(names, _)| is_among(unit, names))?;
     let hours = count.times(&Decimal::parse(each)?)?.to_string();
     hours.split('.').next()?.parse().ok().filter(|it| (1..=HOURS_MAX).contains(it))
 }

@@ -91,6 +91,11 @@ pub(crate) fn words(text: &str) -> impl Iterator<Item = String> + use<> {
     Vec::from_iter(words.map(str::to_owned)).into_iter()
 }
 
+/// Whether a word is in a list that is separated by spaces.
+pub(crate) fn is_among(word: &str, list: &str) -> bool {
+    list.split(' ').any(|it| it == word)
+}
+
 /// Whether a text has one of these comma-separated phrases, as whole words.
 pub(super) fn has_phrase(text: &str, phrases: &str) -> bool {
     let text = format!(" {} ", Vec::from_iter(words(text)).join(" "));

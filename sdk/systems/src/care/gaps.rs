@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
-use super::drugs::words;
+use super::drugs::{is_among, words};
 use super::entry::Entry;
 use super::names::Contents;
 use super::subject::{has_other_number, other_person};
@@ -108,7 +108,6 @@ fn uncoded(entry: &Entry<'_>, is_coded: impl Fn(Topic) -> bool) -> Vec<(String, 
 /// Whether a section's narrative has more than its title, or than a statement that there is nothing.
 fn says_something(entry: &Entry<'_>, section: &Value) -> bool {
     let title = BTreeSet::from_iter(words(word(section, "title")));
-    let is_empty =
-        |it: &String| title.contains(it) || EMPTY_WORDS.split(' ').any(|empty| empty == it);
+    let is_empty = |it: &String| title.contains(it) || is_among(it, EMPTY_WORDS);
     words(&entry.writer.text(&section["text"])).any(|it| !is_empty(&it))
 }

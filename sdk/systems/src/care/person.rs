@@ -7,11 +7,11 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::alert::{Alert, Kind, Severity};
-use super::drugs::words;
 use super::entry::Source;
+use super::given_names::GivenNames;
 use super::text::{Writer, clean, human_name, joined};
 use crate::chart::{Chart, Item};
-use crate::resource::{items, texts, word};
+use crate::resource::{items, word};
 
 /// The most registrations whose record numbers are compared.
 const COMPARED_MAX: usize = 50;
@@ -158,23 +158,15 @@ impl<'a> Person<'a> {
     }
 }
 
-/// One differing part of a name is usually a marriage or a short form, unless the patient is a twin.
+/// Another family name is usually a marriage. Another given name may be that of a twin, whom few systems mark as one.
 fn may_be_two(one: &Value, other: &Value) -> bool {
-    let differ = |path: &str| {
-        // Names in another script cannot be compared.
-        let [own, others] = [one, other].map(|it| {
-            BTreeSet::from_iter(
-                texts(it, path).into_iter().flat_map(words).filter(|it| it.is_ascii()),
-            )
-        });
-        !own.is_empty() && !others.is_empty() && own.is_disjoint(&others)
-    };
     let is_merged = one.get("link").is_some() || other.get("link").is_some();
     let is_twin =
         |it: &Value| it["multipleBirthBoolean"] == true || it["multipleBirthInteger"].is_u64();
+    let names_differ = |is_twin| GivenNames::of(one).differ(&GivenNames::of(other), is_twin);
     let differs = match [one, other].map(|it| it["multipleBirthInteger"].as_u64()) {
-        [Some(one), Some(other)] => one != other || (differ("name.given") && differ("name.family")),
-        _ => differ("name.given") && (is_twin(one) || is_twin(other) || differ("name.family")),
+        [Some(one), Some(other)] => one != other || names_differ(false),
+        _ => names_differ(is_twin(one) || is_twin(other)),
     };
     differs && !is_merged
 }

@@ -14,6 +14,9 @@ const CAUSES: &str = "due to,induced,caused by,secondary to";
 /// A clause that begins like this says that there is no reaction.
 const TOLERATED: &str = "tolerates,not allergic,no allergy,no allergic,no known allergy,no history of allergy,no adverse,no rash,\
     no side effects,allergy ruled out";
+/// The usual treatments of a reaction. Any other drug that the patient was "treated with" may be its cause.
+const REMEDIES: &str = "adrenaline,epinephrine,epipen,hydrocortisone,prednisolone,prednisone,methylprednisolone,dexamethasone,\
+    betamethasone,steroids,antihistamine,antihistamines,cetirizine,loratadine,diphenhydramine,chlorphenamine,salbutamol,albuterol";
 /// Another reason for a stop that is a reaction. A drug that is stopped for "side effects" is often started again on purpose.
 const INTOLERANCES: &str = "not tolerated";
 /// "Mother has noticed a rash" is about the patient.
@@ -29,8 +32,9 @@ pub(super) fn is_reaction(entry: &Entry<'_>) -> bool {
         .iter()
         .any(|it| it.system.contains("icd-10") && it.code.starts_with(ALLERGY_STATUS));
     let name = &entry.name;
-    let is_harm =
-        has_phrase(name, HARMS) && has_phrase(name, CAUSES) && !ingredients(name).is_empty();
+    let is_harm = has_phrase(name, HARMS)
+        && has_phrase(name, CAUSES)
+        && !ingredients(&untolerated(name)).is_empty();
     is_coded || ((names_reaction(name) || is_harm) && !is_family_history(name))
 }
 
@@ -44,14 +48,26 @@ pub(super) fn is_stopped_for_reaction(entry: &Entry<'_>) -> bool {
         && is_reason(untolerated(&entry.detail("status reason")))
 }
 
-/// A text without clauses such as "tolerates cefalexin".
+/// A text without clauses such as "tolerates cefalexin" and "treated with adrenaline".
 pub(super) fn untolerated(text: &str) -> String {
-    let is_tolerated = |clause: &&str| {
-        let said = Vec::from_iter(words(clause)).join(" ") + " ";
-        TOLERATED.split(',').any(|it| said.starts_with(&format!("{it} ")))
-            && !has_phrase(clause, "but,except")
+    Vec::from_iter(text.split(['(', ')', ',', ';', '.']).filter_map(accusing_part)).join(",")
+}
+
+/// The part of a clause that can name the cause of a reaction. In doubt, that is all of it.
+fn accusing_part(clause: &str) -> Option<&str> {
+    let said = Vec::from_iter(words(clause)).join(" ") + " ";
+    if said.starts_with("treated with ") && has_phrase(clause, REMEDIES) {
+        return None;
+    }
+    let Some(opening) = TOLERATED.split(',').find(|it| said.starts_with(&format!("{it} "))) else {
+        return Some(clause);
     };
-    Vec::from_iter(text.split(['(', ')', ',', ';', '.']).filter(|it| !is_tolerated(it))).join(",")
+    // "Not allergic to X but anaphylaxis with Y" clears X. "Tolerates X but only with Y" does not.
+    let names_another = |rest: &&str| {
+        opening.contains("allerg") && names_reaction(rest) && !ingredients(rest).is_empty()
+    };
+    let rest = clause.split_once(" but ").map(|(_, rest)| rest).filter(names_another);
+    rest.or_else(|| has_phrase(clause, "but,except").then_some(clause))
 }
 
 fn names_reaction(text: &str) -> bool {

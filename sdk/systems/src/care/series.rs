@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use super::drugs::{has_phrase, words};
+use super::drugs::{has_phrase, is_among, words};
 use super::entry::Entry;
 use super::measurement::{Component, Measurement};
 use super::text::{Code, joined};
@@ -25,6 +25,8 @@ pub(super) const FAILURES: &str = "unknown,rejected,cancelled,canceled,pending,i
     not sufficient,see note,see notes,see comment,see comments,see below,see report,specimen lost,sample lost,\
     in process,in progress,to follow,n a,not available,not applicable,not tested,not received,no result";
 const UNSETTLED: [&str; 3] = ["registered", "preliminary", "partial"];
+/// A culture that is still growing is reported with these words, whatever its status.
+const INTERIM: &str = "to date,so far,thus far,bisher,bislang";
 
 #[derive(Serialize)]
 pub(super) struct Series<'a> {
@@ -53,17 +55,14 @@ struct Usage {
 impl Usage {
     /// The words of a name that the code's own names lack.
     fn added(&self, name: &str) -> BTreeSet<String> {
-        let adds = |word: &String| {
-            !self.words.contains(word) && NEUTRAL_WORDS.split(' ').all(|it| it != word)
-        };
+        let adds = |word: &String| !self.words.contains(word) && !is_among(word, NEUTRAL_WORDS);
         words(name).filter(adds).collect()
     }
 
     /// Those that make another test of it. Otherwise the code outranks the name, as with "Creatinine" and "CREAT".
     fn distinguishing(&self, name: &str) -> BTreeSet<String> {
         let is_qualifier = |word: &String| {
-            word.starts_with(|it: char| it.is_ascii_digit())
-                || QUALIFIERS.split(' ').any(|it| it == word)
+            word.starts_with(|it: char| it.is_ascii_digit()) || is_among(word, QUALIFIERS)
         };
         self.added(name)
             .into_iter()
@@ -173,7 +172,7 @@ impl<'a> Series<'a> {
         // A result that only says when it was issued may be of an older specimen.
         let is_dated = valid().any(|it| !it.date.is_empty());
         let valid = || valid().filter(|it| !is_dated || !it.date.is_empty());
-        let settled = valid().find(|it| !UNSETTLED.contains(&it.status.text.as_str()));
+        let settled = valid().find(|it| is_settled(it));
         let last =
             settled.or_else(|| valid().next()).or_else(|| entries.first()).and_then(Entry::when);
         // Reports with one code can be about different organs, so each conclusion stays.
@@ -226,6 +225,12 @@ pub(super) fn says_failure(entry: &Entry<'_>) -> bool {
     entry.kind == "Observation"
         && entry.measurement.quantity.is_none()
         && (is_blank || has_phrase(value, FAILURES))
+}
+
+/// Whether the laboratory has finished with it.
+pub(super) fn is_settled(entry: &Entry<'_>) -> bool {
+    !UNSETTLED.contains(&entry.status.text.as_str())
+        && !has_phrase(&entry.measurement.value, INTERIM)
 }
 
 /// Whether a result can take the place of an older one.

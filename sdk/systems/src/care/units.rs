@@ -1,5 +1,7 @@
 //! Units that differ only in spelling or by a power of ten.
 
+use super::drugs::is_among;
+
 /// Spellings in lower case, each with its dimension and its power of ten.
 const UNITS: [(&str, &str, &str); 32] = [
     ("kg kilogram kilograms", "g", "3"),
@@ -59,7 +61,7 @@ pub(super) fn shift(from: &str, to: &str) -> Option<i64> {
 fn part_of(part: &str) -> (&str, i64) {
     let exponent = part.trim_start_matches('x').strip_prefix("10");
     let exponent = exponent.and_then(|it| it.strip_prefix(['*', '^', 'e'])?.parse::<u8>().ok());
-    let known = UNITS.iter().find(|(spellings, ..)| spellings.split(' ').any(|it| it == part));
+    let known = UNITS.iter().find(|(spellings, ..)| is_among(part, spellings));
     match (exponent, known) {
         (Some(exponent), _) => ("", exponent.into()),
         (_, Some((_, dimension, power))) => (dimension, power.parse().unwrap_or_default()),

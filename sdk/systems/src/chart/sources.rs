@@ -111,11 +111,10 @@ impl Origin {
 
     /// A system that has stopped must not look current.
     pub(super) fn gap(&self) -> Option<Missing> {
-        matches!(self.state, State::Stale | State::Ended)
-            .then(|| Missing::new(&self.newest, Reason::Outdated, self.text.clone(), &[]))
+        self.is_gap().then(|| Missing::new(&self.newest, Reason::Outdated, self.text.clone(), &[]))
     }
 
     pub(crate) fn is_gap(&self) -> bool {
-        self.gap().is_some()
+        matches!(self.state, State::Stale | State::Ended)
     }
 }

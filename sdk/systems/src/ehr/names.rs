@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use carecord_sdk::fhir::charts::have_different_numbers;
 use serde_json::Value;
 
-use crate::care::words;
+use crate::care::{PLACEHOLDERS, is_among, words};
 use crate::resource::{items, texts, word};
 
 /// Spellings that systems use for one another.
@@ -19,10 +19,6 @@ const FOLDED: [(&str, &str); 8] = [
     ("ue", "u"),
     ("aa", "a"),
 ];
-
-/// What hospitals call a patient whose name they do not know yet.
-const PLACEHOLDERS: [&str; 8] =
-    ["baby", "babyboy", "babygirl", "boy", "girl", "infant", "newborn", "unknown"];
 
 /// Whether two of the Patients have given names, and no first one in common.
 pub(super) fn have_different_given_names<'a>(patients: impl Iterator<Item = &'a Value>) -> bool {
@@ -45,7 +41,7 @@ pub(crate) fn is_somebody_else(old: &Value, new: &Value) -> bool {
 }
 
 fn is_unnamed(patient: &Value) -> bool {
-    items(&patient["name"]).iter().filter_map(first_given).any(|it| PLACEHOLDERS.contains(&&*it))
+    items(&patient["name"]).iter().filter_map(first_given).any(|it| is_among(&it, PLACEHOLDERS))
 }
 
 /// Whether a whole name has the first given name and a family name of one of the Patient's names. None if it has no name.

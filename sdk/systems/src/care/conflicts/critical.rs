@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::care::alert::{Alert, Kind, Severity};
 use crate::care::entry::{Entry, Source};
-use crate::care::series::{Series, is_valid};
+use crate::care::series::{Series, is_settled, is_valid};
 use crate::care::text::{Code, joined};
 use crate::care::when::{When, day};
 
@@ -13,7 +13,7 @@ pub(in crate::care) fn critical_results<'a>(all: &[&Series<'a>]) -> Vec<Alert<'a
         all.iter().enumerate().flat_map(|(place, it)| it.latest.iter().map(move |it| (place, it)))
     };
     let mut newest = BTreeMap::<String, Option<When>>::new();
-    for (place, entry) in latest().filter(|(_, it)| is_valid(it) && !it.date.is_empty()) {
+    for (place, entry) in latest().filter(|(_, it)| can_end_alert(it)) {
         let kept = newest.entry(test(place, entry)).or_default();
         *kept = entry.when().max(*kept);
     }
@@ -39,6 +39,13 @@ pub(in crate::care) fn critical_results<'a>(all: &[&Series<'a>]) -> Vec<Alert<'a
         is_critical(*place, it) && it.status.text != "cancelled" && !is_followed(*place, it)
     });
     critical.map(|(_, it)| alert(it)).collect()
+}
+
+/// A preliminary number has been measured. A preliminary "no growth" can still turn positive.
+fn can_end_alert(entry: &Entry<'_>) -> bool {
+    let is_answer =
+        entry.measurement.quantity.is_some() || entry.is_critical() || is_settled(entry);
+    is_valid(entry) && !entry.date.is_empty() && is_answer
 }
 
 fn is_no_better(entry: &Entry<'_>, critical: &Entry<'_>) -> bool {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::care::course::in_hours;
 use crate::care::decimal::Decimal;
-use crate::care::drugs::has_phrase;
+use crate::care::drugs::{has_phrase, is_among};
 use crate::care::units;
 
 /// Words that stand for other tokens.
@@ -139,8 +139,4 @@ fn tokens(text: &str) -> Vec<String> {
 
 fn is_number(token: &str) -> bool {
     token.starts_with(|it: char| it.is_ascii_digit())
-}
-
-fn is_among(token: &str, words: &str) -> bool {
-    words.split(' ').any(|it| it == token)
 }
