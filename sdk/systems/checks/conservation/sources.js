@@ -37,8 +37,6 @@ export function sources(data, work, syntheaCount) {
   });
 }
 
-/** Sync must not copy what is labelled as not for the patient. */
-const isWithheld = (resource) => resource.meta?.security?.some((it) => ["NOPAT", "TBOO", "PHY"].includes(it.code));
 const hasPatient = (file) => file.entries.some((it) => it.resource.resourceType === "Patient");
 
 /** @param {string} data @param {string} set */
@@ -66,8 +64,7 @@ function patientsOf(label, files) {
     .map(({ resource: patient, fullUrl }) => {
       const id = patient.id ?? fullUrl?.replace("urn:uuid:", "");
       const own = resources.filter((it) => resolve((it.subject ?? it.patient)?.reference) === patient);
-      const copied = own.filter((it) => !isWithheld(it));
-      return { id, label: `${label} Patient/${id}`, facts: factsOf(copied, resolve) };
+      return { id, label: `${label} Patient/${id}`, facts: factsOf(own, resolve) };
     })
     .filter((it) => it.facts.length > 0);
 }
