@@ -25,7 +25,8 @@ export async function api(net, user, ...options) {
   /** The lines of an export's `output`, `deleted` and `error` files. */
   const exported = async (path, { token, body } = {}) => {
     const status = (await call(path, { token, body })).headers.get("content-location");
-    const manifest = (await call(status, { token })).json;
+    const { json: manifest, text } = await call(status, { token });
+    if (!manifest.output) throw new Error(`${path}: ${text}`);
     const lines = async (files) =>
       (await Promise.all(files.map((it) => call(it.url, { token })))).flatMap((it) => it.lines);
     const [output, deleted, error] = await Promise.all([manifest.output, manifest.deleted, manifest.error].map(lines));
