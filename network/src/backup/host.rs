@@ -32,7 +32,7 @@ pub(crate) const PARTS: [&str; 12] = [
     "alerts.yml",
 ];
 /// Whoever has the backup can try passphrases for as long as they like.
-const PASSPHRASE_MIN: usize = 12;
+pub(crate) const PASSPHRASE_MIN: usize = 12;
 
 /// Copies the host in `dir`, running or stopped, into a new folder below `parent`.
 pub fn create_host(dir: &NetworkDir, parent: &Path, passphrase: &str) -> Outcome<Listed> {

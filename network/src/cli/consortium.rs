@@ -9,6 +9,7 @@ use serde_json::json;
 
 use super::target::Folder;
 use super::{Arguments, misread, run_silently};
+use crate::backup::PASSPHRASE_MIN;
 use crate::codes::Code;
 use crate::consortium::apply::{Options, Run, shown};
 use crate::consortium::describe::{TEMPLATE, describe};
@@ -19,6 +20,7 @@ use crate::error::{Failure, Outcome};
 use crate::founding::Card;
 use crate::further_host::own_peer;
 use crate::output::{Output, table};
+use crate::sealed::passphrase;
 use crate::state::{NetworkDir, replace_file};
 
 const START_OVER: &str = "it has joined nothing yet. Empty its directory, and apply the file again";
@@ -166,12 +168,16 @@ fn check_export_directories(own: Own<'_>) -> Outcome<()> {
 fn check_backups(own: Own<'_>, dir: &NetworkDir) -> Outcome<()> {
     let Some(at) = own.backups_table() else { return Ok(()) };
     let (backups, root) = (at.get_ref(), std::path::absolute(dir.root()).unwrap_or_default());
+    let is_weak =
+        |file: &Path| !passphrase(file).is_ok_and(|it| it.chars().count() >= PASSPHRASE_MIN);
     let (key, cause) = if backups.to.starts_with(root) {
         ("to", "a backup inside the host's own directory is lost with it")
     } else if backups.to.ancestors().any(Path::is_file) {
         ("to", "this is no directory")
     } else if backups.passphrase_file.as_ref().is_some_and(|it| !it.is_file()) {
         ("passphrase_file", "this host has no such file")
+    } else if backups.passphrase_file.as_deref().is_some_and(is_weak) {
+        ("passphrase_file", "the passphrase in this file is too short, or cannot be read")
     } else {
         return Ok(());
     };

@@ -27,7 +27,7 @@ impl Run<'_> {
         seen: &Observed,
     ) -> Outcome<()> {
         let seat = Seat {
-            id: self.begin_motion(member.name(), seen)?,
+            id: self.begin_motion(main, member.name(), seen).await?,
             org: main.msp_id(member.name())?,
             jurisdiction: code.clone(),
         };
@@ -41,7 +41,8 @@ impl Run<'_> {
         seen: &Observed,
     ) -> Outcome<()> {
         let Retention { jurisdiction, kind, years, minors_until } = period.clone();
-        let id = self.begin_motion(&format!("{jurisdiction} {}", kind.as_str()), seen)?;
+        let id =
+            self.begin_motion(main, &format!("{jurisdiction} {}", kind.as_str()), seen).await?;
         let policy =
             NewRetentionPolicy { id, jurisdiction, kind, years, minors_until_age: minors_until };
         carried(main.call(self.own.name(), governance::set_retention_policy(&policy)).await)
@@ -50,11 +51,16 @@ impl Run<'_> {
     /// The id is the same on every host that has this file. It changes daily, so an expired motion never blocks a later run.
     ///
     /// An approval cannot be withdrawn on the ledger. So this host corrects the file only under a new revision, and the
-    /// id changes as soon as any member records a revision above the file's.
-    fn begin_motion(&self, subject: &str, seen: &Observed) -> Outcome<Id> {
-        let file = self.own.file;
+    /// id changes as soon as any member records a revision above the file's. The revision is recorded before the approval,
+    /// because a correction may itself have to wait for a second member.
+    async fn begin_motion(&self, main: Main<'_>, subject: &str, seen: &Observed) -> Outcome<Id> {
+        let (file, name) = (self.own.file, self.own.name());
+        let revision = *file.revision.get_ref();
         Progress(self.dir).set_signed(file)?;
-        let newest = seen.newest_revision().max(*file.revision.get_ref());
+        if seen.members.get(name).is_some_and(|it| it.revision < revision) {
+            main.call(name, governance::set_revision(revision)).await?;
+        }
+        let newest = seen.newest_revision().max(revision);
         let hash =
             hashed(&format!("{} {subject} {newest} {}", file.digest(), now_unix_s() / DAY_SECONDS));
         Ok(Id::new(&hash[..32]).expect("32 hex digits"))
