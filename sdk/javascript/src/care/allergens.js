@@ -1,22 +1,10 @@
 // What a drug is checked against: allergies, reactions that are recorded elsewhere, and orders not to give a drug.
 
 import { deniedScope } from "./denials.js";
-import { allergenMarks, drugMarks, ingredients, isKnown, isListedSubstance, isNonDrug, substanceOf } from "./drugs.js";
-import { isFamilyHistory, namesReaction } from "./subject.js";
-import {
-  ALLERGY_STATUS,
-  CAUSES,
-  ENTERED_IN_ERROR,
-  FORBIDDEN,
-  HARMS,
-  INTOLERANCES,
-  MATCHES_MAX,
-  REMEDIES,
-  SEVERE,
-  TOLERATED,
-  VAGUE,
-} from "./tables.js";
-import { distinct, ensure, hasPhrase, joined, sortedBy, texts, words } from "./values.js";
+import { allergenMarks, drugMarks, isKnown, isListedSubstance, isNonDrug, substanceOf } from "./drugs.js";
+import { isOmission, isReaction, isStoppedForReaction, namesHarm, stopReason, untolerated } from "./reactions.js";
+import { ENTERED_IN_ERROR, FORBIDDEN, MATCHES_MAX, SEVERE, VAGUE } from "./tables.js";
+import { distinct, ensure, hasPhrase, joined, sortedBy, texts } from "./values.js";
 
 /** @import { Substance } from "./drugs.js" */
 /** @import { Fact } from "./facts.js" */
@@ -29,44 +17,22 @@ const hasEnded = (fact) => fact.plain.phase === "past" && fact.status !== ENTERE
 const needsNotes = (substance) =>
   !isKnown(substance) || (!isListedSubstance(substance) && substance.names.some((it) => hasPhrase(it, VAGUE)));
 
-/** @param {Fact} fact */
-const isReaction = ({ codes, name }) =>
-  codes.some((it) => it.system?.includes("icd-10") && it.code.startsWith(ALLERGY_STATUS)) ||
-  ((namesReaction(name) || isHarm(name)) && !isFamilyHistory(name));
-/** @param {string} name */
-const isHarm = (name) => hasPhrase(name, HARMS) && hasPhrase(name, CAUSES) && ingredients(untolerated(name)).length > 0;
-
-/** A text without clauses such as "tolerates cefalexin" and "treated with adrenaline". @param {string} text */
-const untolerated = (text) =>
-  text
-    .split(/[(),;.]/)
-    .flatMap(accusingPart)
-    .join(",");
-
-/** The part of a clause that can name the cause of a reaction. In doubt, that is all of it. @param {string} clause */
-function accusingPart(clause) {
-  const said = `${words(clause).join(" ")} `;
-  if (said.startsWith("treated with ") && hasPhrase(clause, REMEDIES)) return [];
-  const opening = TOLERATED.split(",").find((it) => said.startsWith(`${it} `));
-  if (!opening) return [clause];
-  // "Not allergic to X but anaphylaxis with Y" clears X. "Tolerates X but only with Y" does not.
-  const rest = clause.split(" but ").slice(1).join(" but ");
-  if (opening.includes("allerg") && namesReaction(rest) && ingredients(rest).length > 0) return [rest];
-  return hasPhrase(clause, "but,except") ? [clause] : [];
-}
-
-/** Whether a drug is no longer taken because of a reaction to it. @param {Fact} fact */
-function isStoppedForReaction(fact) {
-  const reason = fact.topic === "Medication" && !fact.mayApply && untolerated(fact.detail("status reason"));
-  return !!reason && (namesReaction(reason) || hasPhrase(reason, HARMS) || hasPhrase(reason, INTOLERANCES));
-}
-
-/** Whether an allergy's note or narrative, or a flag, names a drug. Such a text may warn of it or clear it. @param {Substance} drug @param {Fact[]} facts */
+/** Whether an allergy's note or narrative, a flag, or a problem such as a rash names a drug. Such a text may warn of it or clear it. @param {Substance} drug @param {Fact[]} facts */
 export function isMentioned(drug, facts) {
-  const said = (/** @type {Fact} */ it) =>
-    it.topic === "Allergy" ? [it.detail("note"), it.writer.text(it.resource.text)] : it.topic === "Flag" ? it.name : [];
+  const said = (/** @type {Fact} */ it) => {
+    if (it.topic === "Allergy") return [it.detail("note"), it.writer.text(it.resource.text)];
+    return it.topic === "Flag" || (it.topic === "Problem" && namesHarm(it.name)) ? [it.name] : [];
+  };
   const marks = allergenMarks({ codes: [], names: facts.filter((it) => it.mayApply).flatMap(said) });
   return drugMarks(drug).some((it) => marks.has(it));
+}
+
+/** Whether a drug, or one of its class, was stopped or paused with a reason. No list has all the words for a reaction. @param {Substance} drug @param {Fact[]} facts */
+export function wasStopped(drug, facts) {
+  const marks = new Set(drugMarks(drug));
+  return facts
+    .filter((it) => it.topic === "Medication" && (hasEnded(it) || it.status === "on hold") && stopReason(it))
+    .some((it) => [...allergenMarks(substanceOf(it))].some((mark) => marks.has(mark)));
 }
 
 /** @param {Fact} fact */
@@ -76,7 +42,8 @@ function speaksAgainstDrugs(fact) {
     return (
       fact.type === "AdverseEvent" &&
       fact.resource.suspectEntity !== undefined &&
-      fact.resource.actuality !== "potential"
+      fact.resource.actuality !== "potential" &&
+      !isOmission(fact)
     );
   return (
     (fact.topic === "Allergy" || ((fact.topic === "Problem" || fact.topic === "Flag") && isReaction(fact))) &&
@@ -147,7 +114,7 @@ export function objection(kind, order, against) {
   const text = (/** @type {Wording} */ w) => {
     const { name, status, certainty, reactions = [] } = w.entry(against);
     const note = isStoppedForReaction(against)
-      ? against.detail("status reason", w)
+      ? stopReason(against, w)
       : needsNotes(substanceOf(against)) && against.detail("note", w);
     const remarks =
       kind === "prohibition" ? status : joined([hasEnded(against) && status, certainty, note, ...reactions], "; ");

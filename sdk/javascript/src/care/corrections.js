@@ -28,14 +28,16 @@ function groups(facts, isByTime) {
   return inKeyOrder(versions).filter((it) => it.size > 1);
 }
 
-/** A correction may correct the time as well. But two samples can share an order number, so both results count. @param {Fact[]} facts */
+/** A correction may correct the time as well. But two samples can share an order number, so both results stay. @param {Fact[]} facts */
 function notePossibleCorrections(facts) {
   const pairs = groups(facts, false)
     .map((it) => ordered([...it]))
     .filter((it) => it.length === 2);
   for (const [older, newest] of new Map(pairs.map(([one, other]) => [other, one])))
-    if (CORRECTED.includes(newest.status) && !CORRECTED.includes(older.status) && !older.isReplaced)
+    if (CORRECTED.includes(newest.status) && !CORRECTED.includes(older.status) && !older.isReplaced) {
       older.remark((w) => w.say("may have been corrected to {0}", valuesText(w.entry(newest), w)));
+      older.mayBeCorrected = true;
+    }
 }
 
 /** @param {Fact[]} facts */

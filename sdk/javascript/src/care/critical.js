@@ -37,8 +37,9 @@ const canEndAlert = (fact) =>
   isValid(fact) && !!fact.plain.date && (!!fact.plain.quantity || fact.isCritical || isSettled(fact));
 
 /** @param {Fact} fact @param {Fact} [critical] */
-function isNoBetter({ plain: { quantity } }, critical) {
-  const { quantity: old, flag = "" } = critical?.plain ?? {};
+function isNoBetter({ type, plain: { quantity, value } }, critical) {
+  const { quantity: old, value: oldValue, flag = "" } = critical?.plain ?? {};
+  if (!quantity && type === "Observation" && oldValue) return value?.toLowerCase() === oldValue.toLowerCase();
   const limit = quantity && old && converted(old, quantity.unit);
   if (!quantity || !limit) return false;
   const order = compareDecimals(quantity.value, limit.value);

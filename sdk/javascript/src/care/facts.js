@@ -54,6 +54,8 @@ export class Fact {
   finding = "";
   /** Whether a later order or version has taken its place. */
   isReplaced = false;
+  /** Whether a corrected result with another time may be a later version of it. */
+  mayBeCorrected = false;
   /** @type {((wording: Wording) => string)[]} */
   remarks = [];
   #identity = "";

@@ -1,6 +1,6 @@
 // Whether two registrations have the same given name, allowing for short forms and spellings.
 
-import { PLACEHOLDERS, SHORT_FORMS } from "./tables.js";
+import { CONSONANTS_MIN, NAME_STEM_LETTERS_MIN, PLACEHOLDERS, SHORT_FORMS } from "./tables.js";
 import { items, texts, words } from "./values.js";
 
 /** @import { Fhir } from "./types.js" */
@@ -26,21 +26,31 @@ const consonants = (name) =>
     .replace(/(?!^)[aeiouyh]/g, "")
     .replace(/(.)\1+/g, "$1");
 
+/** @param {string} short @param {string} long */
+function isShortFor(short, long) {
+  const stem = short.replace(/(ie|y)$/, "");
+  return long.startsWith(stem.length >= NAME_STEM_LETTERS_MIN ? stem : short);
+}
+
 /** @param {string} one @param {string} other */
-const isFormOf = (one, other) =>
-  one.startsWith(other) ||
-  other.startsWith(one) ||
-  consonants(one) === consonants(other) ||
-  SHORT_FORMS.split(",").some((it) => isAmong(one, it) && isAmong(other, it));
+function isFormOf(one, other) {
+  const sound = consonants(one);
+  return (
+    isShortFor(one, other) ||
+    isShortFor(other, one) ||
+    (sound.length >= CONSONANTS_MIN && sound === consonants(other) && one.at(-1) === other.at(-1)) ||
+    SHORT_FORMS.split(",").some((it) => isAmong(one, it) && isAmong(other, it))
+  );
+}
 
 /**
- * Twins can share a middle name, and some people go by theirs. They often have similar names, which must then be equal.
+ * Twins can share one of two given names, so all of the shorter name must match. Known twins' names must match exactly.
  * @param {Fhir} one @param {Fhir} other @param {boolean} isTwin
  */
 export function givenNamesDiffer(one, other, isTwin) {
   const [own, others] = [one, other].map(givenNames);
-  /** @param {string[][]} names @param {string[][]} among */
-  const has = (names, among) =>
-    names.some(([first]) => among.flat().some((it) => first === it || (!isTwin && isFormOf(first, it))));
-  return own.length > 0 && others.length > 0 && !has(own, others) && !has(others, own);
+  /** @param {string[]} short @param {string[]} long */
+  const isWithin = (short, long) => short.every((a) => long.some((b) => a === b || (!isTwin && isFormOf(a, b))));
+  const hasMatch = own.some((a) => others.some((b) => isWithin(a, b) || isWithin(b, a)));
+  return own.length > 0 && others.length > 0 && !hasMatch;
 }

@@ -2,7 +2,7 @@
 
 import { isGeneral, token } from "./concept.js";
 import { compareDecimals } from "./decimal.js";
-import { FAILURES, FUTURE_MAX_S, INTERIM, LOINC, NEUTRAL_WORDS, QUALIFIERS, UNSETTLED } from "./tables.js";
+import { FAILURES, FUTURE_MAX_S, INTERIM, LOINC, NEUTRAL_WORDS, NO_GROWTH, QUALIFIERS, UNSETTLED } from "./tables.js";
 import { converted, scaleOf } from "./units.js";
 import { distinct, ensure, groupBy, hasPhrase, inKeyOrder, joined, sortedBy, sortedJson, words } from "./values.js";
 import { isBefore } from "./when.js";
@@ -166,11 +166,12 @@ export function hasValue(fact) {
 }
 
 /** Whether the laboratory has finished with it. @param {Fact} fact */
-export const isSettled = (fact) => !UNSETTLED.includes(fact.status) && !hasPhrase(fact.plain.value ?? "", INTERIM);
+export const isSettled = ({ status, plain: { value = "" } }) =>
+  !UNSETTLED.includes(status) && !(hasPhrase(value, NO_GROWTH) && hasPhrase(value, INTERIM));
 
 /** Whether a result can take the place of an older one. @param {Fact} fact */
 export function isValid(fact) {
-  if (fact.isReplaced) return false;
+  if (fact.isReplaced || fact.mayBeCorrected) return false;
   const isDated = fact.items.some((it) => fact.when && fact.when[0] <= it.sheet.stored + FUTURE_MAX_S);
   return isDated && hasValue(fact) && !saysFailure(fact) && fact.status !== "cancelled" && fact.status !== "registered";
 }

@@ -1,7 +1,7 @@
 // Warnings against orders. This is not a drug database, so the absence of a warning proves nothing.
 
 import { invalid } from "../error.js";
-import { Allergens, isMentioned } from "./allergens.js";
+import { Allergens, isMentioned, wasStopped } from "./allergens.js";
 import { conceptName } from "./concept.js";
 import { deniedScope } from "./denials.js";
 import { ingredients, isKnown, isListedSubstance, substanceOf } from "./drugs.js";
@@ -78,7 +78,10 @@ function checkDrug({ facts, wording: w }, drug) {
   const caveats = [
     !against.length &&
       isMentioned(substance, facts) &&
-      w.say("The drug is named in a flag, or in the text of an allergy. Read it before ordering."),
+      w.say("The drug is named in a flag, a problem or the text of an allergy. Read it before ordering."),
+    !against.length &&
+      wasStopped(substance, facts) &&
+      w.say("The drug or a related one was stopped or paused. Read the reason before ordering."),
     Allergens.ended(facts).against(drug).length > 0 &&
       w.say("The drug matches an allergy that is marked inactive or resolved. Check that it no longer applies."),
     !isKnown(substance) && w.say("The order has no drug name, so only its code was compared."),

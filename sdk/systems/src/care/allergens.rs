@@ -9,7 +9,10 @@ use super::conflicts::is_denial;
 use super::drugs::{Mark, allergen_marks, drug_marks, has_phrase, is_listed, is_non_drug};
 use super::entry::{Entry, Source};
 use super::names::{Contents, of_target};
-use super::reactions::{is_reaction, is_severe, is_stopped_for_reaction, untolerated};
+use super::reactions::{
+    is_omission, is_reaction, is_severe, is_stopped_for_reaction, names_harm, stop_reason,
+    untolerated,
+};
 use super::status::{ENTERED_IN_ERROR, FORBIDDEN, Phase};
 use super::text::{Code, codes, concept_name, joined};
 use super::topic::Topic;
@@ -113,16 +116,29 @@ impl Substance {
         substance
     }
 
-    /// Whether an allergy's note or narrative, or a flag, names it. Such a text may warn of it or clear it.
+    /// Whether an allergy's note or narrative, a flag, or a problem such as a rash names it. Such a text may warn of it or clear it.
     pub(super) fn is_mentioned(&self, entries: &[Entry<'_>]) -> bool {
         let said = |it: &Entry<'_>| match it.topic {
             Topic::Allergy => vec![it.detail("note"), it.writer.text(&it.resource["text"])],
             Topic::Flag => vec![it.name.clone()],
+            Topic::Problem if names_harm(&it.name) => vec![it.name.clone()],
             _ => Vec::new(),
         };
         let texts =
             Vec::from_iter(entries.iter().filter(|it| it.status.may_apply()).flat_map(said));
         !allergen_marks(&[], &texts).is_disjoint(&drug_marks(&self.codes, &self.names))
+    }
+
+    /// Whether it, or a drug of its class, was stopped or paused with a reason. No list has all the words for a reaction.
+    pub(super) fn was_stopped(&self, entries: &[Entry<'_>]) -> bool {
+        let marks = drug_marks(&self.codes, &self.names);
+        let is_stopped = |it: &&Entry<'_>| {
+            it.topic == Topic::Medication
+                && (has_ended(it) || it.status.text == "on hold")
+                && !stop_reason(it).is_empty()
+        };
+        let mut stopped = entries.iter().filter(is_stopped).map(Self::of);
+        stopped.any(|it| !allergen_marks(&it.codes, &it.names).is_disjoint(&marks))
     }
 
     /// Whether more than its code can be compared.
@@ -181,6 +197,7 @@ fn speaks_against_drugs(entry: &Entry<'_>) -> bool {
             entry.kind == "AdverseEvent"
                 && entry.resource.get("suspectEntity").is_some()
                 && entry.resource["actuality"] != "potential"
+                && !is_omission(entry)
         }
         Topic::Problem | Topic::Flag => is_reaction(entry) && !is_denial(entry),
         _ => false,
@@ -195,7 +212,7 @@ fn alert<'a>(drug: &Entry<'a>, against: &Entry<'a>) -> Alert<'a> {
         if Substance::of(against).needs_notes() { against.detail("note") } else { String::new() };
     let (kind, remarks) = match against.topic {
         _ if is_stopped_for_reaction(against) => {
-            (Kind::Allergy, joined([ended, against.detail("status reason")], "; "))
+            (Kind::Allergy, joined([ended, stop_reason(against)], "; "))
         }
         Topic::Medication => (Kind::Prohibition, against.status.text.clone()),
         _ => (

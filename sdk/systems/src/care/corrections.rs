@@ -33,7 +33,7 @@ fn groups(entries: &[Entry<'_>], is_by_time: bool) -> Vec<Vec<usize>> {
     versions.into_values().filter(|it| it.len() > 1).map(Vec::from_iter).collect()
 }
 
-/// A correction may correct the time as well. But two samples can share an order number, so both results count.
+/// A correction may correct the time as well. But two samples can share an order number, so both results stay.
 fn note_possible_corrections(entries: &mut [Entry<'_>]) {
     let pairs =
         groups(entries, false).into_iter().filter_map(|it| match ordered(entries, &it)[..] {
@@ -45,6 +45,7 @@ fn note_possible_corrections(entries: &mut [Entry<'_>]) {
         if is_correction(newest) && !is_correction(older) && !entries[older].is_replaced {
             let remark = format!("may have been corrected to {}", entries[newest].values());
             entries[older].remarks.push(remark);
+            entries[older].may_be_corrected = true;
         }
     }
 }

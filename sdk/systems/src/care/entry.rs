@@ -83,6 +83,9 @@ pub(super) struct Entry<'a> {
     /// Whether a later order or version has taken its place.
     #[serde(skip)]
     pub(super) is_replaced: bool,
+    /// Whether a corrected result with another time may be a later version of it.
+    #[serde(skip)]
+    pub(super) may_be_corrected: bool,
     #[serde(skip)]
     pub(super) topic: Topic,
     #[serde(skip)]
@@ -138,6 +141,7 @@ impl<'a> Entry<'a> {
             remarks: Vec::new(),
             finding: String::new(),
             is_replaced: false,
+            may_be_corrected: false,
             flaws: parts::flaws(&item.value),
             sources: Source::of(&writer, item, resource).into_iter().collect(),
             topic,

@@ -16,37 +16,42 @@ const SHORT_FORMS: &str = "abigail abby gail,alexander alexandra sandy sasha san
     rebecca becky,richard rick dick,robert bob bobby,sarah sally,stephen steven steve,susan sue,theodore ted teddy,\
     thomas tom tommy,victoria vicky,william bill billy liam";
 
-/// A Patient's given names in lower case. Those in another script than Latin cannot be compared, and are left out.
-pub(super) struct GivenNames {
-    first: Vec<String>,
-    all: Vec<String>,
+/// Shorter beginnings and spellings fit too many names: Mary is not Martha, and Mia is not Maya.
+const STEM_LETTERS_MIN: usize = 4;
+const CONSONANTS_MIN: usize = 2;
+
+/// Twins can share one of two given names, so all of the shorter name must match. Known twins' names must match exactly.
+pub(super) fn differ(one: &Value, other: &Value, is_twin: bool) -> bool {
+    let is_same = |a: &str, b: &str| a == b || (!is_twin && is_form_of(a, b));
+    let is_within = |short: &Vec<String>, long: &Vec<String>| {
+        short.iter().all(|a| long.iter().any(|b| is_same(a, b)))
+    };
+    let [own, others] = [one, other].map(given_names);
+    let has_match = own.iter().any(|a| others.iter().any(|b| is_within(a, b) || is_within(b, a)));
+    !own.is_empty() && !others.is_empty() && !has_match
 }
 
-impl GivenNames {
-    pub(super) fn of(patient: &Value) -> Self {
-        let given = |name: &Value| {
-            let all = texts(name, "given").into_iter().flat_map(words).filter(|it| it.is_ascii());
-            Vec::from_iter(all.filter(|it| !is_among(it, PLACEHOLDERS)))
-        };
-        let names = Vec::from_iter(items(&patient["name"]).iter().map(given));
-        let first = names.iter().filter_map(|it| it.first().cloned()).collect();
-        Self { first, all: names.concat() }
-    }
-
-    /// Twins can share a middle name, and some people go by theirs. They often have similar names, which must then be equal.
-    pub(super) fn differ(&self, other: &Self, is_twin: bool) -> bool {
-        let has = |one: &Self, other: &Self| {
-            let is_same = |a: &String, b: &String| a == b || (!is_twin && is_form_of(a, b));
-            one.first.iter().any(|a| other.all.iter().any(|b| is_same(a, b)))
-        };
-        !self.all.is_empty() && !other.all.is_empty() && !has(self, other) && !has(other, self)
-    }
+/// The given names in each of a Patient's names. Those in another script than Latin cannot be compared, and are left out.
+fn given_names(patient: &Value) -> Vec<Vec<String>> {
+    let given = |name: &Value| {
+        let all = texts(name, "given").into_iter().flat_map(words).filter(|it| it.is_ascii());
+        Vec::from_iter(all.filter(|it| !is_among(it, PLACEHOLDERS)))
+    };
+    items(&patient["name"]).iter().map(given).filter(|it| !it.is_empty()).collect()
 }
 
 fn is_form_of(one: &str, other: &str) -> bool {
-    one.starts_with(other)
-        || other.starts_with(one)
-        || consonants(one) == consonants(other)
+    let is_short_for = |short: &str, long: &str| {
+        let stem = short.strip_suffix("ie").or_else(|| short.strip_suffix('y'));
+        long.starts_with(stem.filter(|it| it.len() >= STEM_LETTERS_MIN).unwrap_or(short))
+    };
+    let sound = consonants(one);
+    let is_spelling = sound.len() >= CONSONANTS_MIN
+        && sound == consonants(other)
+        && one.chars().last() == other.chars().last();
+    is_short_for(one, other)
+        || is_short_for(other, one)
+        || is_spelling
         || SHORT_FORMS.split(',').any(|it| is_among(one, it) && is_among(other, it))
 }
 
@@ -57,4 +62,26 @@ fn consonants(name: &str) -> String {
     let mut letters = Vec::from_iter(kept.map(|(_, it)| it));
     letters.dedup();
     String::from_iter(letters)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn similar_names_of_twins_differ_and_forms_of_one_name_do_not() {
+        let differ = |pair: &str| {
+            let (one, other) = pair.split_once('/').unwrap();
+            let [one, other] = [one, other].map(|it| json!({"name": [{"given": [it]}]}));
+            differ(&one, &other, false)
+        };
+        for pair in ["Mia/Maya", "Christina/Christine", "Min-jun/Min-seo", "Mary/Martha"] {
+            assert!(differ(pair), "{pair}");
+        }
+        for pair in ["Jenny/Jennifer", "Jon/John", "Jürgen/Juergen", "Anne-Marie/Annemarie"] {
+            assert!(!differ(pair), "{pair}");
+        }
+    }
 }

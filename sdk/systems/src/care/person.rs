@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::alert::{Alert, Kind, Severity};
 use super::entry::Source;
-use super::given_names::GivenNames;
+use super::given_names;
 use super::text::{Writer, clean, human_name, joined};
 use crate::chart::{Chart, Item};
 use crate::resource::{items, word};
@@ -163,7 +163,7 @@ fn may_be_two(one: &Value, other: &Value) -> bool {
     let is_merged = one.get("link").is_some() || other.get("link").is_some();
     let is_twin =
         |it: &Value| it["multipleBirthBoolean"] == true || it["multipleBirthInteger"].is_u64();
-    let names_differ = |is_twin| GivenNames::of(one).differ(&GivenNames::of(other), is_twin);
+    let names_differ = |is_twin| given_names::differ(one, other, is_twin);
     let differs = match [one, other].map(|it| it["multipleBirthInteger"].as_u64()) {
         [Some(one), Some(other)] => one != other || names_differ(false),
         _ => names_differ(is_twin(one) || is_twin(other)),

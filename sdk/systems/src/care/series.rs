@@ -25,8 +25,10 @@ pub(super) const FAILURES: &str = "unknown,rejected,cancelled,canceled,pending,i
     not sufficient,see note,see notes,see comment,see comments,see below,see report,specimen lost,sample lost,\
     in process,in progress,to follow,n a,not available,not applicable,not tested,not received,no result";
 const UNSETTLED: [&str; 3] = ["registered", "preliminary", "partial"];
-/// A culture that is still growing is reported with these words, whatever its status.
-const INTERIM: &str = "to date,so far,thus far,bisher,bislang";
+/// A negative culture that is still incubating has a phrase of each list, whatever its status.
+const NO_GROWTH: &str = "growth,ngtd,isolated,negative,wachstum";
+const INTERIM: &str = "to date,ngtd,so far,thus far,yet,preliminary,prelim,interim,continues,continuing,12 hours,18 hours,\
+    24 hours,36 hours,48 hours,24h,48h,1 day,2 days,day 1,day 2,bisher,bislang,vorlaufig";
 
 #[derive(Serialize)]
 pub(super) struct Series<'a> {
@@ -229,8 +231,9 @@ pub(super) fn says_failure(entry: &Entry<'_>) -> bool {
 
 /// Whether the laboratory has finished with it.
 pub(super) fn is_settled(entry: &Entry<'_>) -> bool {
-    !UNSETTLED.contains(&entry.status.text.as_str())
-        && !has_phrase(&entry.measurement.value, INTERIM)
+    let value = &entry.measurement.value;
+    let is_incubating = has_phrase(value, NO_GROWTH) && has_phrase(value, INTERIM);
+    !UNSETTLED.contains(&entry.status.text.as_str()) && !is_incubating
 }
 
 /// Whether a result can take the place of an older one.
@@ -239,6 +242,7 @@ pub(super) fn is_valid(entry: &Entry<'_>) -> bool {
     let is_dated = entry.when().is_some_and(|it| it.start <= stored + FUTURE_MAX_S);
     is_dated
         && !entry.is_replaced
+        && !entry.may_be_corrected
         && has_value(entry)
         && !says_failure(entry)
         && !matches!(entry.status.text.as_str(), "cancelled" | "registered")

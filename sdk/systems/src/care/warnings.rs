@@ -120,7 +120,9 @@ fn check_drug<'a>(drug: &Entry<'a>, entries: &[Entry<'a>]) -> (Vec<Alert<'a>>, V
     let against = allergens.against(drug);
     let caveats = [
         (against.is_empty() && substance.is_mentioned(entries))
-            .then(|| "The drug is named in a flag, or in the text of an allergy. Read it before ordering.".to_owned()),
+            .then(|| "The drug is named in a flag, a problem or the text of an allergy. Read it before ordering.".to_owned()),
+        (against.is_empty() && substance.was_stopped(entries))
+            .then(|| "The drug or a related one was stopped or paused. Read the reason before ordering.".to_owned()),
         has_ended_match.then(|| "The drug matches an allergy that is marked inactive or resolved. Check that it no longer applies.".to_owned()),
         (!substance.is_known())
             .then(|| "The order has no drug name, so only its code was compared.".to_owned()),

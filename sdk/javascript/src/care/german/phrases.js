@@ -38,8 +38,10 @@ export const PHRASES = {
     "{0} enthält Einträge mit einer anderen Patientennummer. Prüfen Sie, zu wem sie gehören.",
   "The patient's registrations differ in name or birth order. Check that all records are of one person.":
     "Die Stammdaten unterscheiden sich im Namen oder in der Geburtsreihenfolge. Prüfen Sie, ob alle Einträge zu derselben Person gehören.",
-  "The drug is named in a flag, or in the text of an allergy. Read it before ordering.":
-    "Das Medikament wird in einem Warnhinweis oder im Text einer Allergie genannt. Lesen Sie ihn vor der Verordnung.",
+  "The drug is named in a flag, a problem or the text of an allergy. Read it before ordering.":
+    "Das Medikament wird in einem Warnhinweis, einer Diagnose oder im Text einer Allergie genannt. Lesen Sie das vor der Verordnung.",
+  "The drug or a related one was stopped or paused. Read the reason before ordering.":
+    "Das Medikament oder ein verwandtes wurde abgesetzt oder pausiert. Lesen Sie den Grund vor der Verordnung.",
   "The order is named in a flag. Read it before ordering.":
     "Die Anforderung wird in einem Warnhinweis genannt. Lesen Sie ihn vorher.",
   ", but ": ", aber ",

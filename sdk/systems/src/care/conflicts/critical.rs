@@ -50,6 +50,9 @@ fn can_end_alert(entry: &Entry<'_>) -> bool {
 
 fn is_no_better(entry: &Entry<'_>, critical: &Entry<'_>) -> bool {
     let (new, old) = (&entry.measurement.quantity, &critical.measurement);
+    if new.is_none() && entry.kind == "Observation" && !old.value.is_empty() {
+        return entry.measurement.value.to_lowercase() == old.value.to_lowercase();
+    }
     let values =
         new.as_ref().and_then(|new| Some((new, old.quantity.as_ref()?.converted(&new.unit)?)));
     values.is_some_and(|(new, limit)| {
