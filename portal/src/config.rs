@@ -9,6 +9,7 @@ use carecord_client::state::{read_text, replace_file};
 use carecord_health::passport::Address;
 use serde::{Deserialize, Serialize};
 
+use crate::billing::Billing;
 use crate::codes::settings::Settings;
 use crate::http::Url;
 
@@ -48,6 +49,13 @@ pub struct Config {
     pub tls: Option<Tls>,
 }
 
+/// The tables that are no fields of the public type, so that its fields stay as released and the secrets in the crate.
+#[derive(Default)]
+pub(crate) struct Tables {
+    pub(crate) sms: Settings,
+    pub(crate) billing: Option<Billing>,
+}
+
 /// A certificate that browsers trust, and its key; PEM.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -81,16 +89,16 @@ impl Config {
         Self::read(path).map(|(config, _)| config)
     }
 
-    /// The same, with the `[sms]` table. That is no field of this public type, so that its secrets stay in the crate.
-    pub(crate) fn read(path: &Path) -> Outcome<(Self, Settings)> {
+    /// The same, with its further tables.
+    pub(crate) fn read(path: &Path) -> Outcome<(Self, Tables)> {
         let wrong = |cause: String| Failure::new(Code::NodeConfig, cause).at(path.display());
-        let (mut config, sms) = parse(&read_text(path)?).map_err(wrong)?;
+        let (mut config, tables) = parse(&read_text(path)?).map_err(wrong)?;
         if config.code_hook.as_ref().is_some_and(|it| it.contains("{{")) {
             return Err(wrong("code_hook cannot have placeholders; use [sms.body]".to_owned()));
         }
         let hook = config.code_hook.as_deref().map(Url::parse).transpose();
         let hook = hook.map_err(|error| wrong(format!("code_hook: {error}")))?;
-        sms.check(hook.as_ref()).map_err(wrong)?;
+        tables.sms.check(hook.as_ref()).map_err(wrong)?;
         config.check_listen().map_err(|failure| failure.at(path.display()))?;
         if config.behind_proxy && config.address.is_none() {
             return Err(wrong("behind a proxy it does not know what people call it".to_owned())
@@ -100,7 +108,7 @@ impl Config {
         for file in tls.chain(&mut config.code_hook_ca) {
             *file = path.with_file_name("").join(&file);
         }
-        Ok((config, sms))
+        Ok((config, tables))
     }
 
     /// The same configuration with another `listen` address.
@@ -152,7 +160,7 @@ impl Config {
 }
 
 /// Errors do not quote the line, which may hold a password.
-fn parse(text: &str) -> Result<(Config, Settings), String> {
+fn parse(text: &str) -> Result<(Config, Tables), String> {
     let mut table: toml::Table = toml::from_str(text).map_err(|error| {
         let before = error.span().and_then(|it| text.get(..it.start)).unwrap_or_default();
         format!("line {}: {}", before.split('\n').count(), error.message())
@@ -160,7 +168,11 @@ fn parse(text: &str) -> Result<(Config, Settings), String> {
     let one_line = |error: toml::de::Error| error.to_string().trim().replace('\n', " ");
     let sms = table.remove("sms").map(Settings::deserialize).transpose();
     let sms = sms.map_err(|error| format!("[sms]: {}", without_value(&one_line(error))))?;
-    Ok((Config::deserialize(toml::Value::Table(table)).map_err(one_line)?, sms.unwrap_or_default()))
+    let billing = |table| Ok(Billing::deserialize(table).map_err(one_line)?.checked()?);
+    let billing = table.remove("billing").map(billing).transpose();
+    let billing = billing.map_err(|error: String| format!("[billing]: {error}"))?;
+    let config = Config::deserialize(toml::Value::Table(table)).map_err(one_line)?;
+    Ok((config, Tables { sms: sms.unwrap_or_default(), billing }))
 }
 
 /// A type error quotes the string that was found.

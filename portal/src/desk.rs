@@ -58,6 +58,7 @@ pub(crate) async fn network(Shared(portal): Shared<Arc<Portal>>) -> Answer<Json<
         "roles": portal.organisation.roles(&view.session)?,
         "languages": files::languages(),
         "country": portal.sms().country(),
+        "billing": portal.billing,
         "outbox": portal.config.code_hook.is_none(),
         "now": SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis() as u64,
     })))

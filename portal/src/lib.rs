@@ -12,6 +12,7 @@
 //! Place in the flow: between the SDK and the orderer; `network` gives it an [`Organisation`] and a listener.
 
 pub mod accounts;
+mod billing;
 mod codes;
 mod config;
 mod confirmations;
@@ -77,6 +78,7 @@ pub trait Organisation: Send + Sync + 'static {
 /// A portal at work.
 pub struct Portal {
     config: Config,
+    billing: Option<billing::Billing>,
     /// Its own folder.
     home: PathBuf,
     folder: folder::Folder,
@@ -108,6 +110,7 @@ impl Portal {
             tracing::warn!("nobody can sign up: behind a proxy, one-time codes need a code_hook");
         }
         Ok(Self {
+            billing: billing::Billing::open(home)?,
             folder: folder::Folder::open(dir, &config)?,
             members: members::Members::open(home)?,
             codes: Mutex::new(codes::Codes::new(config.codes_a_day)),
