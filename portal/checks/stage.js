@@ -42,6 +42,8 @@ export const QUIET = [
 ];
 export const browser = () => chromium.launch({ executablePath: CHROMIUM, args: QUIET });
 export const SHOTS = process.env.CARECORD_SHOTS ?? "portal-shots";
+/** The ledger's explorer shows keys and values as they are stored. */
+const SHOWS_LEDGER = /#\/transaction\//;
 const WINDOW_HEIGHT_MAX = 6000;
 const [WIDE, NARROW] = [
   { width: 1280, height: 800 },
@@ -199,6 +201,9 @@ class Visitor {
 
   /** Wide and light, narrow and dark. */
   async shot(name) {
+    const text = await this.page.locator("body").innerText();
+    if (/\(ref\. /.test(text) || (/\wMSP\b/.test(text) && !SHOWS_LEDGER.test(this.page.url())))
+      this.stage.wrong.push(`${name} shows a reference or an MSP id`);
     for (const [look, size, colorScheme] of [
       ["narrow", NARROW, "dark"],
       ["wide", WIDE, "light"],

@@ -46,7 +46,7 @@ export async function family({ stage, alice, registrar, second }) {
   await alice.submit("Accept a guardianship", { id: await child.page.locator(".short-code").textContent() }, "Accept");
   await alice.sees(name);
   await child.click("Sharing");
-  await child.sees("Guardian (ref.");
+  await child.sees("Guardian or carer has access");
   await child.fill({ search: "doctor-b", who: { label: "doctor-b (HospitalB)" } });
   await child.click("Give access");
   await alice.go("#/family");

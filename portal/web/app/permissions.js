@@ -76,6 +76,8 @@ function granteeName(me, grantee) {
   if ("subject" in grantee) return me.nameOf(grantee.subject);
   if ("group" in grantee) return t("One of your groups");
   return "role" in grantee
-    ? `${me.organisation(grantee.org)} (${said(ROLES, grantee.role)})`
+    ? grantee.role === "practitioner"
+      ? t("Any clinician at {organisation}", { organisation: me.organisation(grantee.org) })
+      : `${me.organisation(grantee.org)} (${said(ROLES, grantee.role)})`
     : me.organisation(grantee.org);
 }

@@ -12,6 +12,8 @@ import { apart, t } from "./texts.js";
 const DIRECTORY_MS = 60_000;
 /** Most ids in one question to the portal. */
 const IDS_MAX = 300;
+/** These roles work with pseudonyms, and enter them in forms and reports. */
+const SEES_IDS = ["auditor", "hospital-admin", "operator"];
 /** In `localStorage`: where the keys are ("device" or "memory"), and a random id of this sign-in. Other tabs reload when it changes. */
 export const MARK = "signed-in";
 
@@ -22,8 +24,12 @@ export class Session {
   #lookups = new Map();
   /** By id and version, so that one look through a list serves a while. @type {Map<string, Pick<Listed, "card" | "retitled" | "id" | "owner">>} */
   #cards = new Map();
-  /** The ids of a patient's current and former guardians. @type {string[]} */
-  #guardians = [];
+  /** The ids of people who are known to act for a patient. @type {Set<string>} */
+  #carers = new Set();
+  /** The ids of people without a name, by what they are called instead. @type {Map<string, string[]>} */
+  #unnamed = new Map();
+  /** What people are called whom neither the directory nor a chart names. @type {Record<string, string>} */
+  labels = {};
   #asked = Number.NEGATIVE_INFINITY;
   #listed = Number.NEGATIVE_INFINITY;
   /** The value of `MARK` for this sign-in. */
@@ -86,9 +92,22 @@ export class Session {
   /** Somebody who is not staff may be the patient's guardian. @param {string[]} ids */
   async #identify(ids) {
     const staff = await this.findStaff({ ids });
-    if (this.role === "patient" && staff.length < ids.length)
-      this.#guardians = (await this.contracts.identity.guardians(this.id)).map((it) => it.guardian);
+    if (this.role !== "patient" || staff.length === ids.length) return;
+    for (const { guardian } of await this.contracts.identity.guardians(this.id)) this.#carers.add(guardian);
   }
+
+  /** Finds out which of a chart's readers or authors are not staff. @param {string[]} ids without the chart's patient */
+  async learnCarers(ids) {
+    const unknown = [...new Set(ids)].filter(
+      (id) => !this.isCarer(id) && !this.directory.staff.some((it) => it.id === id),
+    );
+    const learn = async (/** @type {string} */ id) =>
+      (await this.contracts.identity.get(id)).role === "patient" && this.#carers.add(id);
+    await Promise.allSettled(unknown.map(learn));
+  }
+
+  /** @param {string} id */
+  isCarer = (id) => this.#carers.has(id);
 
   knowsNames = () => performance.now() - this.#asked < DIRECTORY_MS;
 
@@ -96,12 +115,20 @@ export class Session {
   nameOf(id, org) {
     if (id === this.id) return t("You");
     const name = this.directory.staff.find((it) => it.id === id)?.name || this.kept.names?.[id]?.name;
-    if (name) return name;
-    const reference = referenceOf(id);
-    if (this.#guardians.includes(id)) return t("Guardian (ref. {reference})", { reference });
-    return org
-      ? t("Someone at {organisation} (ref. {reference})", { organisation: this.organisation(org), reference })
-      : t("Unnamed person (ref. {reference})", { reference });
+    if (name || this.labels[id]) return name || this.labels[id];
+    if (SEES_IDS.includes(this.role)) return t("Account {id}", { id: spaced(id) });
+    if (this.isCarer(id)) return this.numbered(t("Guardian or carer"), id);
+    return this.numbered(
+      org ? t("Someone at {organisation}", { organisation: this.organisation(org) }) : t("Unnamed person"),
+      id,
+    );
+  }
+
+  /** Tells people without a name apart, for as long as this session lasts. @param {string} text @param {string} id */
+  numbered(text, id) {
+    const ids = [...new Set([...(this.#unnamed.get(text) ?? []), id])];
+    this.#unnamed.set(text, ids);
+    return ids[0] === id ? text : `${text} (${ids.indexOf(id) + 1})`;
   }
 
   /** A patient chooses their own name, so it says what they are. @param {Listed} record */
@@ -187,5 +214,5 @@ export class Session {
 /** @param {Listed} record */
 const cardKey = ({ id, version }) => `${id}/${version}`;
 
-/** Tells two people without a name apart. @param {string} id */
-export const referenceOf = (id) => id.slice(0, 6).toUpperCase();
+/** An account's id in groups of four. @param {string} id */
+export const spaced = (id) => id.replace(/.{4}(?!$)/g, "$& ");

@@ -8,6 +8,7 @@ import { profileFields, profileOf, saveProfile, typedProfile } from "../profile.
 import { signOut } from "../session.js";
 import { go } from "../shell.js";
 import { day, t } from "../texts.js";
+import { spaced } from "../user.js";
 import { ROLES, said } from "../words.js";
 import { devicesPanel, enrolmentPanel } from "./account/devices.js";
 import { passkeyOffer, passkeysPanel } from "./account/passkeys.js";
@@ -28,7 +29,7 @@ export function page(me, part) {
       me.kept.device ? deferred(securityPanels(me)) : me.kept.joined && enrolmentPanel(),
       deferred(notificationSettings(me)),
       !["operator", "hospital-admin"].includes(me.role) &&
-        folded(t("Technical details"), facts([[t("Account ID"), h("code", {}, me.id.replace(/.{4}(?!$)/g, "$& "))]])),
+        folded(t("Technical details"), facts([[t("Account ID"), h("code", {}, spaced(me.id))]])),
     ],
   };
 }

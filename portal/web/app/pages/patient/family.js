@@ -10,7 +10,6 @@ import { inForce, permissionRow } from "../../permissions.js";
 import { all, textOf } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { day, t } from "../../texts.js";
-import { referenceOf } from "../../user.js";
 
 /** @import { Grant, Guardian } from "../../model.js" */
 /** @import { Session } from "../../session.js" */
@@ -69,8 +68,7 @@ async function unlock(me, ward, done) {
 const knownName = (me, ward) => me.kept.names?.[ward]?.name;
 
 /** @param {Session} me @param {string} ward */
-const wardName = (me, ward) =>
-  knownName(me, ward) || t("Family member (ref. {reference})", { reference: referenceOf(ward) });
+const wardName = (me, ward) => knownName(me, ward) || me.numbered(t("Family member"), ward);
 
 /** @param {Session} me @param {Guardian} ward */
 function wardRow(me, { patient, until }) {
