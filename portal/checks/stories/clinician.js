@@ -91,16 +91,25 @@ async function earlierVersions({ stage }) {
   await patient.sees("Earlier version");
 }
 
-async function referring({ stage, doctor }) {
+async function referring({ stage, doctor, author, patient }) {
   const reason = stage.secret("Potassium keeps rising. Please assess the kidneys.");
-  await doctor.submit(
-    "Refer to a colleague",
-    { to: { label: "nephrologist (HospitalB)" }, reason, priority: { label: "Urgent" } },
-    "Send the referral",
-  );
+  const fields = { to: { label: "nephrologist (HospitalB)" }, reason, priority: { label: "Urgent" } };
+  await doctor.submit("Refer to a colleague", fields, "Send the referral");
   await doctor.sees("The referral was sent.");
   const colleague = await stage.visitor("nephrologist");
   await colleague.click("Inbox");
+  await colleague.sees("New referral", "Urgent");
+  await colleague.misses(reason);
+  await colleague.click("Decline");
+  await doctor.click("Inbox");
+  await doctor.sees(/^Declined$/);
+  await doctor.shot("referral-declined");
+  await doctor.click("Refer to someone else");
+  await doctor.fill(fields);
+  await doctor.click("Send the referral");
+  const letters = (await patient.records.mine()).filter((it) => it.card?.kind === "referral");
+  assert.deepEqual(letters.map((it) => it.status).sort(), ["active", "retracted"]);
+  await colleague.click("Refresh");
   await colleague.click("Accept");
   await colleague.sees(reason, "Urgent");
   await colleague.shot("referral");
@@ -113,5 +122,8 @@ async function referring({ stage, doctor }) {
   await colleague.click("Inbox");
   await colleague.click("Decline");
   await doctor.click("Refresh");
-  await doctor.sees("Declined or ended");
+  await doctor.sees("Accepted, then declined or revoked");
+  await patient.consent.endAccess(author.id);
+  await doctor.click("Refresh");
+  await doctor.sees("Ended with your access");
 }

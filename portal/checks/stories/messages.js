@@ -1,6 +1,8 @@
 // Conversations, drafts, unread marks on two devices, and the clinician's inbox.
 
 import assert from "node:assert/strict";
+import { share, store } from "../people.js";
+import { prescription } from "../resources.js";
 import { newDoctor, newPatient, whileFailing } from "./clinic.js";
 
 const LONG = `${"The new tablets are easy to take. ".repeat(9)}\nSince last night I have <b>chest pain</b>.`;
@@ -18,7 +20,7 @@ export async function messages(stage) {
   for (const { login } of [cleo, dan]) await stage.net.run("consent", "grant", "--to", doc.login, "--as", login);
   const until = Math.floor(Date.now() / 1000) + 86_400;
   await cleo.person.consent.give({ grantee: { subject: doc.id }, verbs: ["submit"], purposes: ["TREAT"], until });
-  for (const part of [writing, answering, reading, quiet, ended]) await part(cast);
+  for (const part of [writing, answering, reading, quiet, addressing, refill, ended]) await part(cast);
 }
 
 async function writing({ stage, cleo, doc, patient }) {
@@ -100,6 +102,54 @@ async function quiet({ stage, cleo, dan, doc, doctor }) {
   await whileFailing(doctor, /\/api\/private\//, () => doctor.go("#/inbox"));
   await doctor.sees("CR-POR-007", "No open referrals.", "No open alerts.");
   await doctor.misses("No unread messages.");
+}
+
+async function addressing(cast) {
+  const { stage, cleo, doc, patient, doctor } = cast;
+  cast.other = await newDoctor(stage);
+  cast.grant = await share(cleo.person, cast.other);
+  await patient.go("#/messages");
+  assert.equal(await patient.page.locator("[name=to]").inputValue(), "");
+  await patient.fill({ to: { label: cast.other.login }, subject: "A rash", text: stage.secret("It is spreading.") });
+  await patient.sees(new RegExp(`Visible to .*${doc.login}`));
+  await patient.shot("message-recipient");
+  await patient.click("Send");
+  await patient.sees(`to ${cast.other.login}`);
+  assert.equal(await patient.page.locator("[name=to]").inputValue(), cast.other.id);
+  await (await doctor.go("#/inbox")).sees("Thank you");
+  await doctor.misses("It is spreading.");
+  const colleague = await cast.other.open();
+  await (await colleague.go("#/inbox")).sees("It is spreading.");
+  await colleague.page.context().close();
+}
+
+/** The prescriber is preselected, and the patient cannot approve her own request. */
+async function refill({ stage, cleo, doc, patient, doctor, grant }) {
+  await store(doc.person, cleo, prescription("Ramipril 5 mg", "Once daily"), { title: "Prescription" });
+  await (await patient.go("#/health/medications")).click("Request a refill");
+  const request = (await cleo.person.records.mine()).find((it) => it.card.title.startsWith("Refill request"));
+  await store(
+    cleo.person,
+    cleo,
+    {
+      resourceType: "Communication",
+      extension: [{ url: "urn:carecord:refill", valueCode: "approved" }],
+      partOf: [{ identifier: { system: "urn:carecord:record", value: request.id } }],
+      payload: [{ contentString: "Approved by myself" }],
+    },
+    { title: "Approved by myself", kind: "message" },
+  );
+  await (await doctor.go(`#/patient/${cleo.id}/medications`)).sees(/Refill requested on .*, no answer yet/);
+  await (await doctor.go("#/inbox")).click("Answer the request");
+  await doctor.sees("to you");
+  await doctor.fill({ refill: { label: "Approve" }, note: stage.secret("Collect it at the front desk.") });
+  await doctor.shot("refill-decision");
+  await doctor.click("Send the decision");
+  await doctor.sees("Refill approved on");
+  await doctor.misses("Send the decision");
+  await (await patient.go("#/health/medications")).sees("Refill approved on");
+  await patient.shot("refill-approved");
+  await cleo.person.consent.revoke(grant);
 }
 
 async function ended({ cleo, doc, patient, doctor }) {

@@ -3,8 +3,8 @@
 import { h } from "./dom.js";
 import { t } from "./texts.js";
 
-/** Escape and leaving the page mean no. @param {string} question @param {string} verb @returns {Promise<boolean>} */
-export function confirmed(question, verb, isDangerous = false) {
+/** Escape and leaving the page mean no. @param {string} question @param {string} verb @param {boolean} [isDangerous] @param {HTMLElement} [field] @returns {Promise<boolean>} */
+export function confirmed(question, verb, isDangerous = false, field = undefined) {
   return new Promise((resolve) => {
     const answer = (/** @type {boolean} */ isYes) => {
       removeEventListener("hashchange", no);
@@ -17,6 +17,7 @@ export function confirmed(question, verb, isDangerous = false) {
       "dialog",
       { "aria-labelledby": "question", close: no },
       h("p", { id: "question" }, question),
+      field,
       h(
         "div",
         { class: "actions" },

@@ -5,7 +5,7 @@ import { h } from "./dom.js";
 import { mediaKind, viewer } from "./files.js";
 import { button } from "./forms.js";
 import { contentsOf } from "./health/contents.js";
-import { GENERAL, parseMessage, RECORD_SYSTEM } from "./messages/format.js";
+import { ADDRESSEE, GENERAL, parseMessage, RECORD_SYSTEM, REFILL } from "./messages/format.js";
 import { actions, callout, download, icon, link } from "./parts.js";
 import { base64, isOffice, object, text, unbase64, utf8 } from "./sdk.js";
 import { go } from "./shell.js";
@@ -23,10 +23,11 @@ let unfinished;
 
 /** Who can read a new message, apart from the patient. An insurer's key is released only for a claim. @param {Session} me @param {string} patient */
 export async function readersOf(me, patient) {
-  const readers = (await me.contracts.consent.recipients(patient, [])).map((it) => it.subject);
-  return readers.filter(
-    (id) => id !== patient && !isOffice(id) && !me.staff("insurer").some(([clerk]) => clerk === id),
-  );
+  const readers = (await me.contracts.consent.recipients(patient, []))
+    .map((it) => it.subject)
+    .filter((id) => id !== patient && !isOffice(id) && !me.staff("insurer").some(([clerk]) => clerk === id));
+  await me.learnCarers(readers);
+  return readers;
 }
 
 /** Why the caller may not write to this patient, if they may not. @param {Session} me @param {string} patient */
@@ -39,25 +40,32 @@ export const noReaders = () => t("To send a message, first share your chart with
 
 /**
  * @param {Session} me @param {string} patient @param {string} words @param {File} [file]
- * @param {{ id?: string, subject?: string }} [conversation] a subject without an id starts a new one
+ * @param {{ id?: string, subject?: string, to?: string, refill?: string }} [about] a subject without the id of a conversation starts a new one
  */
-export async function send(me, patient, words, file, { id = GENERAL, subject } = {}) {
+export async function send(me, patient, words, file, { id = GENERAL, subject, to, refill } = {}) {
   if (!words) throw new Mistake(t("Enter a message."));
   const refusal = await whyNotWrite(me, patient);
   if (refusal) throw new Mistake(refusal);
   const recipients = [patient, ...(await readersOf(me, patient))].filter((it) => it !== me.id);
   if (!recipients.length) throw new Mistake(noReaders());
+  if (to && !recipients.includes(to))
+    throw new Mistake(t("{name} no longer has access. Choose another recipient.", { name: me.nameOf(to) }));
+  const extension = [
+    to && { url: ADDRESSEE, valueReference: personReference(to) },
+    refill && { url: REFILL, valueCode: refill },
+  ].filter(Boolean);
   const key = JSON.stringify([patient, id, words]);
   if (unfinished?.key !== key) unfinished = { key, sent: new Date(me.portal.transport.now()).toISOString() };
   const communication = {
     resourceType: "Communication",
+    extension: extension.length ? extension : undefined,
     status: "completed",
     partOf: id === GENERAL ? undefined : [{ identifier: { system: RECORD_SYSTEM, value: id } }],
     topic: subject ? { text: subject } : undefined,
     subject: personReference(patient),
     sent: unfinished.sent,
-    sender: personReference(me.id),
-    recipient: recipients.map(personReference),
+    sender: { ...personReference(me.id), display: (patient !== me.id && me.name) || undefined },
+    recipient: (to ? [to] : recipients).map(personReference),
     payload: [{ contentString: words }, ...(file ? [{ contentAttachment: await attachmentOf(file) }] : [])],
   };
   const card = { title: oneLine(words), kind: MESSAGE, source: file && oneLine(file.name) };
@@ -75,8 +83,16 @@ const attachmentOf = async (file) => ({
 
 /** @param {Session} me @param {Listed[]} records */
 export async function openMessages(me, records) {
-  const contents = await contentsOf(me, records);
-  return records.map((it) => parseMessage(it, contents.get(it.id)?.content));
+  const [contents] = await Promise.all([
+    contentsOf(me, records),
+    me.learnCarers(records.filter((it) => it.author !== it.owner).map((it) => it.author)),
+  ]);
+  const messages = records.map((it) => parseMessage(it, contents.get(it.id)?.content));
+  // A carer chooses their own name, so it says what they are.
+  for (const { record, signed } of messages)
+    if (signed && me.isCarer(record.author))
+      me.labels[record.author] ??= t("{name} (guardian or carer)", { name: signed });
+  return messages;
 }
 
 /** The whole text and the attachments. The record's title is never shown instead, because it is cut short. @param {Session} me @param {Message} message */

@@ -1,5 +1,6 @@
 // Referrals. The ledger passes the access on, and the reason is a ServiceRequest in the patient's chart.
 
+import { unlessAbsent } from "../../../sdk/javascript/src/health/refusals.js";
 import { learnNames, oneLine, personReference } from "./chart.js";
 import { h } from "./dom.js";
 import { contextOf } from "./entries/kinds.js";
@@ -37,13 +38,11 @@ export function referralForm(me, grants) {
     faint(t("Your colleague's access ends when yours does, on {day} at the latest.", { day: day(grant.until) })),
   ];
   return form(fields, t("Send the referral"), async (typed) => {
-    await storeReason(me, grant.patient, {
-      to: typed.text("to"),
-      reason: typed.text("reason"),
-      priority: typed.text("priority"),
-    });
-    const referral = await me.person.consent.refer(grant, typed.text("to"));
-    await followReferral(me, referral, typed.text("priority") === "urgent").catch(() => {});
+    const [to, isUrgent] = [typed.text("to"), typed.text("priority") === "urgent"];
+    const priority = isUrgent ? "urgent" : "routine";
+    const letter = await storeReason(me, grant.patient, { to, reason: typed.text("reason"), priority });
+    const referral = await me.person.consent.refer(grant, to, priority);
+    await followReferral(me, referral, { isUrgent, letter }).catch(() => {});
     const count = referral.keyless.length;
     go(
       count
@@ -53,7 +52,7 @@ export function referralForm(me, grants) {
   });
 }
 
-/** It is stored first, so that the referral passes its key on. @param {Session} me @param {string} patient @param {{ to: string, reason: string, priority: string }} referral */
+/** It is stored first, so that the referral passes its key on. Returns its id. @param {Session} me @param {string} patient @param {{ to: string, reason: string, priority: string }} referral */
 async function storeReason(me, patient, { to, reason, priority }) {
   const [context, title] = [contextOf(me, patient, isoDay(me.now())), t("Referral to {name}", { name: me.nameOf(to) })];
   const request = JSON.stringify({
@@ -69,15 +68,22 @@ async function storeReason(me, patient, { to, reason, priority }) {
     reasonCode: [{ text: reason }],
   });
   // A retry gets the same id. The caller's key keeps others from testing guesses against it.
-  const id = hex(await sha256(["carecord-referral-v1", me.kept.encryption[0], request])).slice(0, 32);
+  const idOf = async (/** @type {string} */ text) =>
+    hex(await sha256(["carecord-referral-v1", me.kept.encryption[0], text])).slice(0, 32);
+  const isClosed = async (/** @type {string} */ id) =>
+    (await me.person.forPatient(patient, (it) => it.contracts.records.authored(id)).catch(unlessAbsent))?.status ===
+    "retracted";
+  let id = await idOf(request);
+  while (await isClosed(id)) id = await idOf(id);
   await me.person.records.add(utf8(request), {
     patient,
     id,
     card: { title: oneLine(title), kind: "referral", date: context.at },
   });
+  return id;
 }
 
-/** Open referrals to the caller, for the inbox. @param {Session} me */
+/** Open referrals to the caller, for the inbox. Urgent ones come first. @param {Session} me */
 export async function referralRows(me) {
   const isOpen = (/** @type {Referral} */ { to, status, at, grant }) =>
     to === me.id &&
@@ -90,7 +96,10 @@ export async function referralRows(me) {
     const isOver = !chart.length || chart.some((it) => it.author === me.id && it.created > referral.at);
     return referral.status === "accepted" && isOver ? [] : [await referralRow(me, referral, chart)];
   });
-  return (await Promise.all(rows)).flat();
+  return (await Promise.all(rows))
+    .flat()
+    .sort((a, b) => Number(b.isUrgent) - Number(a.isUrgent))
+    .map((it) => it.shown);
 }
 
 /** The referrer's newest request to the caller, among the records that the caller may open. @param {Session} me @param {Referral} referral @param {Listed[]} chart */
@@ -112,16 +121,22 @@ async function referralRow(me, referral, chart) {
   const request = await requestOf(me, referral, chart);
   const { acceptReferral, endReferral } = me.contracts.consent;
   const isOffer = status === "offered";
+  const priority = request?.priority ?? (await me.person.consent.priorityOf(referral).catch(() => undefined));
   const unknown = isOffer
     ? t("Accept to see the patient and the reason. You can still decline afterwards.")
     : t("No reason is available.");
-  return row(
+  const shown = row(
     [
       isOffer && !request ? h("strong", {}, t("New referral")) : await patientLabel(me, grant.patient, chart),
       request ? h("p", { class: "written", dir: "auto" }, text(list(request.reasonCode)[0]?.text)) : faint(unknown),
     ],
-    [t("From {name}", { name: me.nameOf(from) }), day(at)],
-    request?.priority === "urgent" && tag(t("Urgent"), "warn"),
+    [
+      t("From {name}", { name: me.nameOf(from) }),
+      day(at),
+      priority === "routine" && t("Routine"),
+      !priority && t("Priority not known"),
+    ],
+    priority === "urgent" && tag(t("Urgent"), "warn"),
     !isOffer && tag(t("Accepted")),
     isOffer &&
       button(t("Accept"), () => acceptReferral(grant.id).then(() => go(t("You accepted the referral."))), {
@@ -131,4 +146,5 @@ async function referralRow(me, referral, chart) {
       sure: t("Decline this referral? The referring clinician sees that in their inbox."),
     }),
   );
+  return { shown, isUrgent: priority === "urgent" };
 }

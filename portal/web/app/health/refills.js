@@ -1,13 +1,15 @@
-// A refill request is a message, which every clinician with access can read. Its state follows from its conversation.
+// Beside a medication: the button that asks for a refill, and the state of the last request.
 
 import { isMessage } from "../chart.js";
 import { confirmed } from "../confirm.js";
 import { button } from "../forms.js";
 import { openMessages, readersOf, send } from "../message.js";
 import { conversationsIn } from "../messages/format.js";
+import { addresseeIn, recipientField } from "../messages/recipient.js";
+import { refillState, SUBJECTS } from "../messages/refill.js";
 import { link } from "../parts.js";
 import { go } from "../shell.js";
-import { day, t } from "../texts.js";
+import { t } from "../texts.js";
 import { Mistake } from "../trouble.js";
 import { hasPassed } from "./tags.js";
 
@@ -19,17 +21,17 @@ import { hasPassed } from "./tags.js";
 const SHOWN_SECONDS = 30 * 86_400;
 /** Without an answer, the patient can ask again after this time. */
 const WAITING_SECONDS = 3 * 86_400;
-/** The subject of a request, in each language of the portal. */
-const SUBJECTS = ["Refill request", "Rezeptanfrage"];
 
 /** Returns the button and the state for each medication. @param {Health} health */
 export async function refills(health) {
-  const { me, records } = health;
+  const { me, patient, records } = health;
   const recent = records.filter(
     (it) => isMessage(it) && it.status === "active" && it.created > me.now() - SHOWN_SECONDS,
   );
-  const requests = conversationsIn(await openMessages(me, recent).catch(() => [])).filter((it) =>
-    SUBJECTS.includes(it.subject),
+  // Opening a message is logged, so none is opened unless a title shows a request.
+  const hasRequest = recent.some(({ card }) => SUBJECTS.some((it) => card?.title.startsWith(it)));
+  const requests = conversationsIn(hasRequest ? await openMessages(me, recent).catch(() => []) : []).filter((it) =>
+    refillState(me, it),
   );
   return (/** @type {Entry} */ entry) => {
     const isDoubtful = entry.conflicts || entry.isProposal || hasPassed(entry.courseEnd);
@@ -37,14 +39,11 @@ export async function refills(health) {
     if (!isTaken || entry.sources.every((it) => it.role !== "practitioner")) return [];
     const request = requests.find((it) => isFor(it, entry));
     const asked = request?.messages[0].record.created ?? 0;
-    const answered = request?.messages.findLast((it) => it.record.author !== me.id)?.record.created;
-    const state = answered
-      ? t("Refill request answered on {day}", { day: day(answered) })
-      : t("Refill requested on {day}, no answer yet", { day: day(asked) });
-    const isWaiting = !answered && me.now() < asked + WAITING_SECONDS;
+    const state = request && refillState(me, request);
+    const mayAsk = me.role === "patient" && (state?.isAnswered || asked + WAITING_SECONDS <= me.now());
     return [
-      request && link(`#/messages/${me.id}/${request.id}`, state),
-      ...(isWaiting ? [] : button(t("Request a refill"), () => requestRefill(health, entry))),
+      state && link(`#/messages/${patient}/${request.id}`, state.text),
+      ...(mayAsk ? button(t("Request a refill"), () => requestRefill(health, entry)) : []),
     ];
   };
 }
@@ -57,15 +56,20 @@ const isFor = ({ messages: [first] }, { name }) =>
     .endsWith(`: ${name}`);
 
 /** @param {Health} health @param {Entry} entry */
-async function requestRefill({ me, byId }, { name, dose = [], sources }) {
-  const names = (await readersOf(me, me.id)).map((id) => me.nameOf(id)).join(", ");
-  if (!names) throw new Mistake(t("No clinician can read your messages yet. Share your chart with your doctor first."));
+async function requestRefill({ me, patient, byId }, { name, dose = [], sources }) {
+  const readers = await readersOf(me, patient);
+  const authors = sources.map((it) => byId.get(it.record)?.author);
+  const recipient = recipientField(me, readers, authors, false);
+  if (!recipient)
+    throw new Mistake(t("No clinician can read your messages yet. Share your chart with your doctor first."));
   const isHidden = sources.every((it) => byId.get(it.record)?.hidden);
-  const question = t("Send a refill request for {name} to {names}?", { name, names });
+  const names = readers.map((id) => me.nameOf(id)).join(", ");
+  const question = t("Send a refill request for {name}? It is visible to {names}.", { name, names });
   const warning = isHidden ? `${t("You have hidden this medication. The request will reveal it.")} ` : "";
-  if (!(await confirmed(warning + question, t("Send")))) return;
-  await send(me, me.id, [t("Refill request: {name}", { name }), ...dose].join("\n"), undefined, {
+  if (!(await confirmed(warning + question, t("Send"), false, recipient))) return;
+  await send(me, patient, [t("Refill request: {name}", { name }), ...dose].join("\n"), undefined, {
     subject: t("Refill request"),
+    to: addresseeIn(recipient.querySelector("select")?.value),
   });
   go(t("Your refill request was sent. You will find the reply under Messages."));
 }

@@ -8,6 +8,7 @@ import { apart, t } from "../texts.js";
 import { Mistake } from "../trouble.js";
 import { draftOf, saveDrafts, setDraft } from "./drafts.js";
 import { GENERAL } from "./format.js";
+import { addresseeIn, recipientField } from "./recipient.js";
 
 /** @import { Typed } from "../forms.js" */
 /** @import { Session } from "../session.js" */
@@ -27,8 +28,13 @@ export async function composer(me, patient, conversation) {
     .filter((id) => id !== me.id)
     .map((id) => apart(me.nameOf(id)))
     .join(", ");
-  if (!names) return [faint(noReaders()), actions(buttonLink("#/sharing", t("Share your chart")))];
+  if (patient !== me.id && readers.every(me.isCarer) && me.role === "patient")
+    return faint(t("No clinician has access to this chart, so nobody would answer a message."));
+  if (readers.every(me.isCarer) && patient === me.id)
+    return [faint(noReaders()), actions(buttonLink("#/sharing", t("Share your chart")))];
+  const partners = conversation?.messages.map((it) => it.to ?? it.record.author).reverse() ?? [];
   const fields = [
+    recipientField(me, readers, partners),
     callout("plain", t("Visible to {names}, and to anyone who gets access to the chart later.", { names })),
     !conversation &&
       field(t("Subject (optional)"), "subject", {
@@ -39,7 +45,7 @@ export async function composer(me, patient, conversation) {
       }),
     lines(t("Your message"), "text", { rows: 5 }),
     fileField(t("Attach a file (optional)"), "file", false),
-    patient === me.id &&
+    me.role === "patient" &&
       faint(t("Messages may not be read right away. In an emergency, call your local emergency number.")),
   ];
   const writing = form(fields, t("Send"), async (typed) => {
@@ -51,7 +57,10 @@ export async function composer(me, patient, conversation) {
         }),
       );
     await saveDrafts(me);
-    const { id } = await send(me, patient, text, typed.file("file"), conversation ?? { subject });
+    const { id } = await send(me, patient, text, typed.file("file"), {
+      ...(conversation ?? { subject }),
+      to: addresseeIn(typed.text("to")),
+    });
     setDraft(me, key, { subject: "", text: "" });
     await saveDrafts(me);
     if (writing.isConnected)

@@ -10,12 +10,15 @@ import { jsonIn, list, object, text } from "../../../../sdk/javascript/src/forma
 /** The conversation of all messages that have no subject. */
 export const GENERAL = "general";
 export const RECORD_SYSTEM = "urn:carecord:record";
+/** Extensions: the one clinician whom the sender chose, and a step of a refill request. */
+export const [ADDRESSEE, REFILL] = ["urn:carecord:addressee", "urn:carecord:refill"];
 
 /** @param {Listed} record @param {Bytes} [content] absent if the record could not be opened */
 export function parseMessage(record, content) {
   const written = content ? textOf(content) : "";
   const json = jsonIn(written);
-  const { payload, topic, partOf, sent } = object(json);
+  const { payload, topic, partOf, sent, sender, extension } = object(json);
+  const extended = (/** @type {string} */ url) => object(list(extension).find((it) => it.url === url));
   const isPlain = written !== "" && typeof json !== "object" && !/\ufffd|\0/.test(written);
   const subject = text(object(topic).text);
   const first = list(partOf)
@@ -26,6 +29,9 @@ export function parseMessage(record, content) {
     isOpened: content !== undefined,
     subject,
     conversation: text(first?.value) || (subject ? record.id : GENERAL),
+    to: /^[0-9a-f]{32}$/.exec(text(object(object(extended(ADDRESSEE).valueReference).identifier).value))?.[0],
+    refill: text(extended(REFILL).valueCode),
+    signed: text(object(sender).display).slice(0, 200),
     sent: Date.parse(text(sent)) || 0,
     parts: isPlain ? [object({ contentString: written })] : list(payload),
   };

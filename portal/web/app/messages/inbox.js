@@ -8,6 +8,8 @@ import { patientLabel, patientLink } from "../patient-label.js";
 import { moment, t } from "../texts.js";
 import { step } from "../visits/row.js";
 import { oldestFirst } from "./format.js";
+import { isForColleague } from "./recipient.js";
+import { isRefillRequest } from "./refill.js";
 import { markSeen, sortOut, unseenRecords } from "./unread.js";
 
 /** @import { Listed } from "../sdk.js" */
@@ -47,7 +49,13 @@ async function check(me, patient, unseen, records) {
     const { messages, others, unknown } = await sortOut(me, await me.withCards(unseen));
     if (!messages.length) return { patient, others, messages: [], isComplete: !unknown };
     const [label, opened] = await Promise.all([patientLabel(me, patient, records), openMessages(me, messages)]);
-    return { patient, others, messages: opened.map((it) => ({ ...it, label })), isComplete: !unknown };
+    const [foreign, own] = [true, false].map((is) => opened.filter((it) => isForColleague(me, it) === is));
+    return {
+      patient,
+      others: [...others, ...foreign.map((it) => it.record)],
+      messages: own.map((it) => ({ ...it, label })),
+      isComplete: !unknown,
+    };
   } catch {
     return { patient, others: [], messages: [], isComplete: false };
   }
@@ -72,7 +80,11 @@ function messageRow(me, message, records) {
     subject && h("strong", { dir: "auto" }, subject),
     messageBody(me, message),
     actions(
-      buttonLink(`#/messages/${record.owner}/${conversation}`, t("Reply"), { main: true }),
+      buttonLink(
+        `#/messages/${record.owner}/${conversation}`,
+        isRefillRequest(message) ? t("Answer the request") : t("Reply"),
+        { main: true },
+      ),
       isOpened && step(t("Mark as read"), () => markSeen(me, records, [record]), false),
     ),
   );

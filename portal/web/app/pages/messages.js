@@ -5,6 +5,7 @@ import { h } from "../dom.js";
 import { messageBody, openMessages } from "../message.js";
 import { composer } from "../messages/compose.js";
 import { conversationsIn } from "../messages/format.js";
+import { refillDecision, refillState } from "../messages/refill.js";
 import { markSeen, sortOut, unreadMessages } from "../messages/unread.js";
 import { callout, card, deferred, empty, link, row, rows, tag } from "../parts.js";
 import { patientLabel } from "../patient-label.js";
@@ -25,6 +26,7 @@ export async function page(me, patient = me.id, id) {
     openMessages(me, messages),
     unreadMessages(me, chart).catch(() => undefined),
   ]);
+  if (me.role === "patient") await me.lookUp(opened.flatMap((it) => it.to ?? []));
   const conversations = conversationsIn(opened);
   const shown = conversations.find((it) => it.id === id);
   const read = shown?.messages.filter((it) => it.isOpened).map((it) => it.record) ?? [];
@@ -45,6 +47,7 @@ export async function page(me, patient = me.id, id) {
       !unread && noMarks(),
       isIncomplete && callout("warn", t("Some records could not be opened, so messages may be missing.")),
       shown ? thread(me, shown, unread ?? []) : overview(me, conversations, unread ?? []),
+      shown && (await refillDecision(me, patient, shown)),
       card(shown ? t("Reply") : t("New message"), deferred(composer(me, patient, shown))),
       isRead && deferred(markSeen(me, chart, [...read, ...others]).then(() => undefined, noMarks)),
     ],
@@ -53,6 +56,12 @@ export async function page(me, patient = me.id, id) {
 
 /** @param {Conversation} conversation */
 const subjectOf = ({ subject }) => subject || t("General messages");
+
+/** @param {Session} me @param {Conversation} conversation */
+function refillTag(me, conversation) {
+  const state = refillState(me, conversation);
+  return state && tag(state.text, state.tone);
+}
 
 /** @param {Session} me @param {Conversation[]} conversations @param {Listed[]} unread */
 function overview(me, conversations, unread) {
@@ -63,6 +72,7 @@ function overview(me, conversations, unread) {
     return row(
       link(`#/messages/${record.owner}/${it.id}`, subjectOf(it)),
       [me.authorOf(record), moment(record.created)],
+      refillTag(me, it),
       count > 0 && tag(t("{count} unread", { count })),
     );
   };
@@ -82,6 +92,8 @@ function thread(me, conversation, unread) {
         "div",
         { class: "actions" },
         h("strong", {}, me.authorOf(record)),
+        message.to &&
+          h("small", {}, message.to === me.id ? t("to you") : t("to {name}", { name: me.nameOf(message.to) })),
         unread.includes(record) && tag(t("New")),
         marksOf(record),
       ),
@@ -89,5 +101,9 @@ function thread(me, conversation, unread) {
       h("small", {}, `${moment(record.created)} · `, link(`#/record/${record.id}`, t("Details"))),
     );
   };
-  return card(subjectOf(conversation), h("ol", { class: "thread" }, conversation.messages.map(bubble)));
+  return card(
+    subjectOf(conversation),
+    refillTag(me, conversation),
+    h("ol", { class: "thread" }, conversation.messages.map(bubble)),
+  );
 }

@@ -8,6 +8,7 @@ import { wrap } from "../wrap.js";
 import { deleteWraps, sealReadable } from "./chart.js";
 import { all } from "./contracts.js";
 import { accessToShare, storeWraps } from "./keepers.js";
+import { priorityOf } from "./priority.js";
 import { ABSENT, STATE } from "./refusals.js";
 import { grantOnce, referOnce } from "./repeats.js";
 import { inScope } from "./terms.js";
@@ -90,14 +91,17 @@ export class Consent {
   /**
    * Refers a patient on, under a grant that allows it; the specialist accepts by `contracts.consent.acceptReferral`.
    * `keyless` are the records to which the caller has no key.
-   * @param {Grant} grant the caller's @param {string} to
+   * @param {Grant} grant the caller's @param {string} to @param {import("./priority.js").Priority} [priority] only the two sides can read it
    */
-  refer({ id, purposes, until, scope, patient }, to) {
+  refer({ id, purposes, until, scope, patient }, to, priority) {
     return this.#me.operationFor(patient, async (me) => {
-      const referral = await referOnce(me, { grant: id, to, verbs: ["read"], purposes, until, scope });
+      const referral = await referOnce(me, { grant: id, to, verbs: ["read"], purposes, until, scope }, priority);
       return { ...referral, keyless: await handOnReferred(me, referral) };
     });
   }
+
+  /** The priority that `refer` was given. The receiver can read it before accepting. @param {Referral} referral */
+  priorityOf = (referral) => priorityOf(this.#me, referral);
 
   /** Gives oneself four hours, which an auditor reviews; the ledger gets SHA-256(salt ‖ reason). @param {string} patient @param {string} reason */
   async breakGlass(patient, reason) {

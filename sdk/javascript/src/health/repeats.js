@@ -7,6 +7,7 @@ import { hmac } from "../crypto/hash.js";
 import { CarecordError, hasCode } from "../error.js";
 import { mainOf } from "../routing/names.js";
 import { all } from "./contracts.js";
+import { withPriority } from "./priority.js";
 import { TAKEN, unlessAbsent } from "./refusals.js";
 import { termsOf } from "./terms.js";
 
@@ -32,13 +33,15 @@ export function grantOnce(me, wish) {
   });
 }
 
-/** Makes a referral, unless one of the caller's on the same terms has not ended. @param {Caller} me @param {Omit<NewReferral, "id">} wish */
-export async function referOnce(me, wish) {
+/** Makes a referral, unless one of the caller's on the same terms has not ended. @param {Caller} me @param {Omit<NewReferral, "id">} wish @param {import("./priority.js").Priority} [priority] */
+export async function referOnce(me, wish, priority) {
+  const receiver = priority && (await me.receiver(wish.to));
   const terms = termsOf({ ...wish, grantee: { subject: wish.to } });
   const idFor = await ids(me, `${wish.grant} ${wish.until} ${terms}`);
   const find = (/** @type {string} */ id) => me.contracts.consent.getReferral(id).catch(unlessAbsent);
   for (let number = 0; ; number++) {
-    const id = await idFor(number);
+    const plain = await idFor(number);
+    const id = receiver ? await withPriority(plain, priority, me.keys[0], receiver.public) : plain;
     const earlier = await find(id);
     if (earlier?.status === "ended") continue;
     const orFound = async (/** @type {unknown} */ error) =>

@@ -22,7 +22,8 @@ import { studying } from "./studying.js";
 const MONTH_SECONDS = 30 * 86_400;
 
 /** @param {Session} me @param {string} patient */
-export async function page(me, patient, topic = "") {
+export async function page(me, patient, part = "") {
+  const topic = part === "refer" ? "" : part;
   const { identity, research } = me.contracts;
   const [health, grants, studies, account] = await Promise.all([
     healthOf(me, patient),
@@ -49,12 +50,14 @@ export async function page(me, patient, topic = "") {
       callout("warn", link(`#/emergency/${patient}`, t("Your emergency access is still open"))),
     isPartial &&
       callout("warn", t("The patient shared selected records with you, so this may not be their whole chart.")),
-    ...(mayRead ? chartPane(health, topic) : [noAccess(me, patient)]),
+    ...(mayRead ? await chartPane(health, topic) : [noAccess(me, patient)]),
   ];
+  const referring = mayRead && folded(t("Refer to a colleague"), referralForm(me, own));
   const tools = [
+    part === "refer" && referring && Object.assign(referring, { open: true }),
     writing,
     folded(t("Add a document"), addForm(me, patient)),
-    mayRead && folded(t("Refer to a colleague"), referralForm(me, own)),
+    part !== "refer" && referring,
     open.length > 0 && studying(me, patient, open),
     actions(
       mayRead && buttonLink(`#/messages/${patient}`, t("Messages")),
@@ -72,9 +75,14 @@ const isSelection = ({ scope }) =>
   Boolean(scope.records.length || scope.tags.length || scope.createdFrom || scope.createdUntil);
 
 /** @param {Health} health @param {string} topic */
-function chartPane(health, topic) {
+async function chartPane(health, topic) {
   if (topic === "documents") return timeline(health.me, health.records, t("There are no records that you may open."));
-  return section({ health, actionsFor: (entry) => entryActions(health, entry) }, `#/patient/${health.patient}`, topic);
+  const refill = topic === "medications" ? await (await import("../../health/refills.js")).refills(health) : undefined;
+  return section(
+    { health, actionsFor: (entry) => [refill?.(entry) ?? [], entryActions(health, entry)] },
+    `#/patient/${health.patient}`,
+    topic,
+  );
 }
 
 /** @param {Session} me @param {string} patient */
