@@ -63,11 +63,13 @@ async function invited(stage, desk) {
   await desk.misses("1961");
   const patient = await stage.visitor();
   await patient.page.goto(await scanned(desk));
-  await patient.sees("See your hospital records online");
+  await patient.sees("see your hospital records online");
   await patient.page.reload();
-  await patient.click("Create account");
+  await (await patient.settled()).shot("invitation");
+  // The number, the code, the details and this question are all the screens before the chart.
   const words = await signUp(patient, "+999700100200", { name: "Zoe Sample", birthDate: FIRST.birthDate });
-  await patient.sees("Enter your date of birth");
+  await patient.sees("Is this you?");
+  await (await patient.go("#/invitation")).sees("Enter your date of birth");
   await patient.fill({ birthDate: "1961-07-24" });
   await patient.click("Continue");
   await patient.sees("Attempts left: 4.");
@@ -78,7 +80,8 @@ async function invited(stage, desk) {
   await patient.shot("invitation-check");
   await patient.fill({ same: true });
   await patient.click("Yes, this is me");
-  await patient.sees("has confirmed your account", "May add records");
+  await patient.sees("has confirmed your account", "Hello, ");
+  await (await patient.go("#/card")).sees("May add records");
   await patient.shot("patient-card");
   patient.card = await scanned(patient);
   return sharing(patient, words);

@@ -15,6 +15,7 @@ import { messages } from "./messages.js";
 import { monitoring } from "./monitoring.js";
 import { notifications } from "./notifications.js";
 import { link, passports } from "./passports.js";
+import { recovery } from "./recovery.js";
 import { renaming } from "./renaming.js";
 import { numberOf, signIn, signUp } from "./sign-up.js";
 import { studies } from "./studies.js";
@@ -37,6 +38,7 @@ const STANDALONE = [
   notifications,
   confirmation,
   hospital,
+  recovery,
 ];
 
 const PARTS = 4;

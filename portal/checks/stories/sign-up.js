@@ -4,7 +4,7 @@ import { codeFor } from "../../../sdk/javascript/test/network.js";
 
 /** Submits the page's only form. */
 export async function proceed(visitor) {
-  await visitor.page.locator("main form button").click();
+  await visitor.page.locator("main form [type=submit]").click();
   await visitor.settled();
 }
 
@@ -14,25 +14,29 @@ export async function enterCode(visitor) {
   await visitor.fill({ code: await codeFor(visitor.stage.net.url, phone) });
 }
 
-export const askedWords = (words) => ({ word2: words[2], word6: words[6], word10: words[10] });
+export const wordsOn = (visitor) => visitor.page.locator(".words li").allTextContents();
+
+export async function confirmWords(visitor, words) {
+  await visitor.click("I have written them down");
+  await visitor.fill({ word2: words[2], word6: words[6], word10: words[10] });
+}
 
 /**
  * Returns the recovery phrase, and declines the passkey. `fields` has `name`, and may have `birthDate` and `stays` for a
- * patient, or `role` for staff.
+ * patient, or `role` for staff. With `stays`, saving the phrase is left for later.
  */
 export async function signUp(visitor, phone, fields, shot = async () => {}) {
   const { page } = visitor;
-  if (!page.url().includes("#/sign-up")) await visitor.go(fields.role ? "#/sign-up/staff" : "#/sign-up");
+  if (!/#\/(sign-up|invitation)/.test(page.url())) await visitor.go(fields.role ? "#/sign-up/staff" : "#/sign-up");
   await visitor.fill({ phone });
   await shot("number");
   await proceed(visitor);
   await enterCode(visitor);
   await shot("code");
   await proceed(visitor);
-  const words = await page.locator(".words li").allTextContents();
+  const words = await wordsOn(visitor);
   await shot("words");
-  await visitor.click("I have written them down");
-  await visitor.fill(askedWords(words));
+  if (!fields.stays) await confirmWords(visitor, words);
   const isPatient = await page.locator("[name=birthDate]").count();
   await visitor.fill({ ...(isPatient && { birthDate: "1980-02-29" }), ...fields });
   await shot("name");

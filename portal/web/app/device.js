@@ -21,6 +21,7 @@ import { base64, joined, NONCE_BYTES, unbase64 } from "./sdk.js";
  * @property {import("./sdk/claims.js").Paper[]} [plans] that a clerk or a clinician has loaded
  * @property {boolean} joined whether they signed up at the portal, which then renews their certificate
  * @property {DeviceId & { secret: string }} [device] absent after `portal open`, and in browsers that an earlier release signed in
+ * @property {boolean} [hasUnsavedPhrase] as last seen, so that signing out can warn without the portal
  * @property {boolean} stays whether this is their own device
  * @property {Record<string, { name: string, record: string }>} [names] of patients, each with the record that it was read from
  */

@@ -15,3 +15,19 @@ export function takeDestination() {
   sessionStorage.removeItem(KEY);
   return found ?? "#/";
 }
+
+/** In memory only, because browsers write `sessionStorage` to disk. */
+let birthDate = "";
+
+/** Whether a new patient came for an invitation, which then need not ask for their date of birth. @param {string} typed */
+export function handOver(typed) {
+  birthDate = sessionStorage.getItem(KEY) === "#/invitation" ? typed : "";
+  return birthDate !== "";
+}
+
+/** Once only, because a wrong date uses up an attempt. */
+export function takeBirthDate() {
+  const taken = birthDate;
+  birthDate = "";
+  return taken;
+}

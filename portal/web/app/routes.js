@@ -14,6 +14,7 @@ export const PUBLIC = {
   "": () => import("./pages/welcome.js"),
   "sign-up": () => import("./pages/sign-up.js"),
   "sign-in": () => import("./pages/sign-in.js"),
+  recover: () => import("./pages/recover.js"),
   open: () => import("./pages/open.js"),
   invitation: () => import("./pages/invitation.js"),
   verify: () => import("./pages/verify.js"),

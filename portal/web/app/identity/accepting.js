@@ -14,7 +14,7 @@ import { described, detailFacts, differ } from "./summary.js";
 /** @import { Evidence } from "./evidence.js" */
 
 /** @param {Session} me @param {{ org: string, details: Details, accept(): Promise<void> }} offer @param {Evidence} evidence */
-export function acceptForm(me, { org, details, accept }, { confirmed, claimed }) {
+export function acceptForm(me, { org, details, accept }, { confirmed, claimed }, next = "#/card") {
   const hospital = me.organisation(org);
   const other = [claimed, ...confirmed].find((it) => it && differ(it, details));
   const fields = [
@@ -37,7 +37,7 @@ export function acceptForm(me, { org, details, accept }, { confirmed, claimed })
       throw new Mistake(t("Tick the box if both are you. Otherwise contact the hospital."));
     await accept().catch(explain);
     if (typed.has("connect")) await connectHospital(me, org);
-    history.replaceState(null, "", "#/card");
+    history.replaceState(null, "", next);
     go(t("{hospital} has confirmed your account.", { hospital }));
   });
 }

@@ -3,7 +3,8 @@
 import { h } from "../dom.js";
 import { button, form } from "../forms.js";
 import { notificationSettings } from "../notifications.js";
-import { actions, buttonLink, callout, deferred, facts, faint, folded, panel } from "../parts.js";
+import { actions, buttonLink, callout, deferred, facts, faint, folded, link, panel } from "../parts.js";
+import { checkPhrase, keepPhrase, phraseFields, phraseReminder, unsavedPhrase } from "../phrase.js";
 import { profileFields, profileOf, saveProfile, typedProfile } from "../profile.js";
 import { signOut } from "../session.js";
 import { go } from "../shell.js";
@@ -18,9 +19,11 @@ import { passkeyOffer, passkeysPanel } from "./account/passkeys.js";
 /** Each part loads by itself, so that the user can always sign out. @param {Session} me @param {string} [part] */
 export function page(me, part) {
   if (part === "passkey" && me.kept.device) return passkeyOffer(me);
+  if (part === "phrase") return phrasePage(me);
   return {
     title: t("Account"),
     content: [
+      me.kept.hasUnsavedPhrase && deferred(phraseReminder(me)),
       panel(
         { icon: "user", title: t("Your details") },
         me.role === "patient" ? deferred(patientDetails(me)) : staffDetails(me),
@@ -32,6 +35,23 @@ export function page(me, part) {
         folded(t("Technical details"), facts([[t("Account ID"), h("code", {}, spaced(me.id))]])),
     ],
   };
+}
+
+/** @param {Session} me */
+async function phrasePage(me) {
+  const [title, words] = [t("Your recovery phrase"), await unsavedPhrase(me)];
+  if (!words)
+    return { title, content: [faint(t("You have saved your recovery phrase, so it cannot be shown again."))] };
+  const saving = form([phraseFields(words)], t("Finish"), async (typed) => {
+    checkPhrase(words, typed);
+    await keepPhrase(me);
+    await me.remember({ hasUnsavedPhrase: false });
+    go(
+      [t("Keep the paper safe. The words cannot be shown again."), " ", link("#/account/passkey", t("Add a passkey"))],
+      "#/",
+    );
+  });
+  return { title, content: [h("div", { class: "card entrance" }, saving)] };
 }
 
 /** @param {Session} me */
@@ -70,7 +90,15 @@ const sessionPanel = (me) =>
         ? t("You stay signed in on this device until you sign out.")
         : t("You will be signed out when you close or reload the page, or after ten minutes of inactivity."),
     ),
-    actions(button(t("Sign out"), () => setTimeout(signOut))),
+    actions(
+      button(t("Sign out"), () => setTimeout(signOut), {
+        sure: me.kept.hasUnsavedPhrase
+          ? t(
+              "You have not saved your recovery phrase. Without it or a passkey, you cannot sign in again. Sign out anyway?",
+            )
+          : undefined,
+      }),
+    ),
   );
 
 /** @param {Session} me */

@@ -4,7 +4,7 @@ import { filled, h } from "../dom.js";
 import { button, form } from "../forms.js";
 import { accountIn, isRecordNumber } from "../identity/matching.js";
 import { patientField } from "../identity/patient-field.js";
-import { actions, callout, faint, panel } from "../parts.js";
+import { actions, callout, faint, folded, panel } from "../parts.js";
 import { go } from "../shell.js";
 import { t } from "../texts.js";
 import { accountView } from "./desk/account.js";
@@ -40,8 +40,24 @@ export function page(me) {
       invitationForm(me, show),
     ),
   ];
-  return { title, content: [filled(place, h("div", { class: "columns" }, ways))] };
+  return { title, content: [filled(place, h("div", { class: "columns" }, ways), recoverySteps())] };
 }
+
+const recoverySteps = () =>
+  folded(
+    t("A patient is locked out of their account"),
+    h(
+      "ol",
+      { class: "points" },
+      h("li", {}, t("Check their photo ID, and that they have created a new account.")),
+      h(
+        "li",
+        {},
+        t("Call a records officer. They find the old account by its record number, and link it to the new one."),
+      ),
+      h("li", {}, t("The records move once a registrar of another organisation has approved the link.")),
+    ),
+  );
 
 /** @param {Session} me @param {Show} show */
 const findingForm = (me, show) =>

@@ -8,7 +8,7 @@ import { credentialsOf, enrol } from "../enrolment.js";
 import { explained } from "../explained.js";
 import { button, form, lines } from "../forms.js";
 import { unlessOutage } from "../outage.js";
-import { actions, callout, faint, folded, link, panel } from "../parts.js";
+import { actions, callout, faint, link, panel } from "../parts.js";
 import { passkeyCredentials, passkeyProblem } from "../passkeys.js";
 import { rememberDestination, takeDestination } from "../return-to.js";
 import { preloadChart } from "../routes.js";
@@ -40,14 +40,7 @@ export async function page(reason) {
     !noPasskeys && passkeyPanel(enter),
     phrasePanel(enter, !noPasskeys),
     noPasskeys && callout("plain", noPasskeys),
-    folded(
-      t("Lost your passkey and your recovery phrase?"),
-      faint(
-        t(
-          "Create a new account, and take your photo ID to your hospital. Its records office can link your old account to the new one, and restore the hospital's records.",
-        ),
-      ),
-    ),
+    h("p", {}, link("#/recover", t("Lost your passkey and your recovery phrase?"))),
     h("p", {}, t("New to Carecord?"), " ", signUp),
   );
   return { title, content: [content] };

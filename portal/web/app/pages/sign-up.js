@@ -1,4 +1,4 @@
-// Sign-up in four steps. Each has its own address, so Back and reload work. No account exists before the last step.
+// Sign-up in three steps. Each has its own address, so Back and reload work. No account exists before the last step.
 
 import { browserProblem } from "../browser.js";
 import { h } from "../dom.js";
@@ -9,7 +9,7 @@ import { preloadChart } from "../routes.js";
 import { go } from "../shell.js";
 import { t } from "../texts.js";
 import { MARK } from "../user.js";
-import { detailsStep, phraseStep } from "./sign-up/account.js";
+import { detailsStep } from "./sign-up/account.js";
 import { discardDraft, loadDraft } from "./sign-up/draft.js";
 import { codeStep, phoneStep } from "./sign-up/phone.js";
 
@@ -22,7 +22,7 @@ import { codeStep, phoneStep } from "./sign-up/phone.js";
  */
 /** @typedef {(flow: Flow) => import("../routes.js").Page} Step */
 
-const STEPS = { phone: phoneStep, code: codeStep, phrase: phraseStep, details: detailsStep };
+const STEPS = { phone: phoneStep, code: codeStep, details: detailsStep };
 const NAMES = Object.keys(STEPS);
 
 /** @param {string[]} parts an optional "staff", then the step */

@@ -3,6 +3,7 @@
 import { h } from "../../dom.js";
 import { button } from "../../forms.js";
 import { actions, buttonLink, faint, link, panel, row, rows, tag } from "../../parts.js";
+import { unsavedPhrase } from "../../phrase.js";
 import { checkDevice } from "../../session.js";
 import { go } from "../../shell.js";
 import { moment, t } from "../../texts.js";
@@ -62,11 +63,16 @@ const warning = (question) => ({
 async function signOutLost(me, lost, done) {
   await me.ask("devices/sign-out", lost);
   await checkDevice();
-  go([
-    `${done} `,
-    t(
-      "Before you add a new passkey, remove the lost device from your Apple, Google or password manager account. If someone may have used the device, tell your hospital.",
-    ),
-    me.role === "patient" && [" ", link("#/sharing", t("Check who has access to your records"))],
-  ]);
+  // The passkeys are gone, which leaves the phrase as the only way back in.
+  const isDue = await unsavedPhrase(me).catch(() => undefined);
+  go(
+    [
+      `${done} `,
+      t(
+        "Before you add a new passkey, remove the lost device from your Apple, Google or password manager account. If someone may have used the device, tell your hospital.",
+      ),
+      me.role === "patient" && [" ", link("#/sharing", t("Check who has access to your records"))],
+    ],
+    isDue ? "#/account/phrase" : undefined,
+  );
 }

@@ -14,6 +14,7 @@ import { resultsOf } from "../../health/topics.js";
 import { confirmationNotice } from "../../identity/status.js";
 import { unreadMessages } from "../../messages/unread.js";
 import { actions, empty, icon, link, panel } from "../../parts.js";
+import { phraseReminder } from "../../phrase.js";
 import { all } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { apart, day, moment, t } from "../../texts.js";
@@ -32,6 +33,7 @@ const NAMES_SHOWN = 3;
 /** @type {[string, (health: Health) => Promise<HTMLElement[] | HTMLElement | false | undefined>][]} */
 const PARTS = [
   [t("Account"), async ({ me }) => (await accountNotices(me)).flatMap((it) => (it ? h("li", {}, it) : []))],
+  [t("Account"), ({ me }) => phraseReminder(me).then((it) => it && h("li", {}, it))],
   [t("Results"), results],
   [
     t("Access requests"),

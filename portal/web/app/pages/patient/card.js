@@ -4,15 +4,16 @@ import { chartOf } from "../../chart.js";
 import { filled, h } from "../../dom.js";
 import { button } from "../../forms.js";
 import { acceptForm } from "../../identity/accepting.js";
-import { connectedHospitals, connectHospital, openFromDesk, request } from "../../identity/confirming.js";
+import { connectedHospitals, connectHospital, openFromDesk } from "../../identity/confirming.js";
 import { CONFIRMATION, recordIdOf } from "../../identity/details.js";
 import { confirmationsOf } from "../../identity/evidence.js";
+import { shortCode } from "../../identity/short-code.js";
 import { birthDay, described, leadingSource, statusTag } from "../../identity/summary.js";
 import { ownEvidence } from "../../identity.js";
-import { actions, callout, card, deferred, faint, icon, panel, row, rows, tag } from "../../parts.js";
+import { actions, callout, card, deferred, faint, icon, link, panel, row, rows, tag } from "../../parts.js";
 import { qrLink } from "../../qr.js";
 import { go } from "../../shell.js";
-import { moment, t } from "../../texts.js";
+import { t } from "../../texts.js";
 
 /** @import { Evidence } from "../../identity/evidence.js" */
 /** @import { Listed } from "../../sdk.js" */
@@ -129,15 +130,7 @@ async function outdated(me, records) {
 /** @param {Session} me @param {Evidence} evidence */
 function gettingConfirmed(me, { confirmed }) {
   const place = h("div", { role: "status" });
-  const show = async () => {
-    const { code, until } = await request(me, "code");
-    const about = { hospital: me.organisation(me.portal.network.organisation), moment: moment(until) };
-    filled(
-      place,
-      h("p", { class: "figure short-code" }, `${code.slice(0, 4)}-${code.slice(4)}`),
-      faint(t("Works at {hospital} until {moment}.", about)),
-    );
-  };
+  const show = async () => filled(place, await shortCode(me));
   return panel(
     { icon: "badge", title: confirmed.length ? t("Add a hospital or correct your details") : t("Get confirmed") },
     h(
@@ -145,6 +138,7 @@ function gettingConfirmed(me, { confirmed }) {
       { class: "points" },
       h("li", {}, t("With an invitation: scan the QR code on the hospital's letter with your phone's camera.")),
       h("li", {}, t("At the hospital's desk: bring photo ID, and show this card or read out a short code.")),
+      h("li", {}, link("#/recover", t("Locked out of an earlier account?"))),
     ),
     place,
     actions(

@@ -1,63 +1,34 @@
-// The last two steps of sign-up: the recovery phrase, and the details with which the account is created.
+// The last step of sign-up: the details with which the account is created, and the recovery phrase.
 
-import { h } from "../../dom.js";
+import { filled, h } from "../../dom.js";
 import { awaitingApproval, credentialsOf, enrol } from "../../enrolment.js";
-import { choice, field, form, typedIn } from "../../forms.js";
-import { actions, buttonLink, callout, faint, link } from "../../parts.js";
+import { choice, form, typedIn } from "../../forms.js";
+import { callout, link } from "../../parts.js";
 import { passkeyProblem } from "../../passkeys.js";
+import { checkPhrase, keepPhrase, phraseFields } from "../../phrase.js";
 import { nameField, profileFields, saveProfile, typedName, typedProfile } from "../../profile.js";
-import { takeDestination } from "../../return-to.js";
+import { handOver, takeDestination } from "../../return-to.js";
 import { secretsOf } from "../../sdk.js";
 import { signIn } from "../../session.js";
 import { go } from "../../shell.js";
 import { staySignedIn } from "../../stay-signed-in.js";
 import { t } from "../../texts.js";
-import { Mistake } from "../../trouble.js";
 import { ROLES } from "../../words.js";
 import { discardDraft, saveDraft } from "./draft.js";
 
 /** @import { Typed } from "../../forms.js" */
 /** @import { Flow, Step } from "../sign-up.js" */
 
-/** The positions of the words that the user has to repeat. */
-const ASKED = [2, 6, 10];
-
-/** @type {Step} */
-export const phraseStep = ({ draft, addressOf }) => ({
-  title: t("Write down your recovery phrase"),
-  content: [
-    draft.known &&
-      callout(
-        "plain",
-        t("This number was used for an account before. Is that account yours?"),
-        " ",
-        link("#/sign-in", t("Sign in instead")),
-      ),
-    faint(
-      t(
-        "These 12 words get you back into your account on any device. Write them on paper, in order, and keep them safe.",
-      ),
-    ),
-    h(
-      "ol",
-      { class: "words", lang: "en", translate: "no" },
-      draft.words.map((word) => h("li", {}, word)),
-    ),
-    callout(
-      "warn",
-      t("Anyone who has these words can open your account. Nobody can send them to you again, not even your hospital."),
-    ),
-    actions(buttonLink(addressOf("details"), t("I have written them down"), { main: true })),
-  ],
-});
-
-/** @type {Step} */
+/** A patient can save the phrase later only on a device that stays signed in. @type {Step} */
 export function detailsStep(flow) {
   const { draft, isStaff } = flow;
   const details = draft.details ?? {};
-  const fields = isStaff
-    ? [staffFields(flow), wordFields()]
-    : [profileFields(details), wordFields(), staySignedIn(details.stays)];
+  const [stays, phrase] = [staySignedIn(details.stays), h("div", { class: "stack" })];
+  const later = t("You can save your recovery phrase later. We will remind you.");
+  const showPhrase = () =>
+    filled(phrase, !isStaff && stays.querySelector(":checked") ? callout("plain", later) : phraseFields(draft.words));
+  stays.addEventListener("change", showPhrase);
+  const fields = isStaff ? [staffFields(flow), showPhrase()] : [profileFields(details), stays, showPhrase()];
   const whole = form(fields, isStaff ? t("Request account") : t("Create account"), (typed) => finish(flow, typed));
   whole.addEventListener("input", () => {
     // Saving while the account is created would bring the discarded draft back.
@@ -67,7 +38,15 @@ export function detailsStep(flow) {
       details: { name: text("name"), birthDate: text("birthDate"), role: text("role"), stays: has("stays") },
     });
   });
-  return { title: t("Your details"), content: [whole] };
+  const known =
+    draft.known &&
+    callout(
+      "plain",
+      t("This number was used for an account before. Is that account yours?"),
+      " ",
+      link("#/sign-in", t("Sign in instead")),
+    );
+  return { title: t("Your details"), content: [known, whole] };
 }
 
 /** @param {Flow} flow */
@@ -79,25 +58,9 @@ function staffFields({ portal, draft: { details } }) {
   ];
 }
 
-function wordFields() {
-  const fields = ASKED.map((at) =>
-    field(t("Word {number}", { number: at + 1 }), `word${at}`, { autocapitalize: "none", spellcheck: "false" }),
-  );
-  return h(
-    "fieldset",
-    {},
-    h("legend", {}, t("Confirm your recovery phrase")),
-    h("div", { class: "asked-words" }, fields),
-  );
-}
-
 /** Can be repeated after an interruption. @param {Flow} flow @param {Typed} typed */
 async function finish(flow, typed) {
-  const wrong = ASKED.find((at) => typed.text(`word${at}`).toLowerCase() !== flow.draft.words[at]);
-  if (wrong !== undefined)
-    throw new Mistake(
-      t("Word {number} does not match. Go back to see your recovery phrase again.", { number: wrong + 1 }),
-    );
+  if (!typed.has("stays")) checkPhrase(flow.draft.words, typed);
   await (flow.isStaff ? applyAsStaff : createPatient)(flow, typed).catch(async (error) => {
     if (error.code !== "CR-POR-003") throw error;
     await saveDraft(flow.draft, { registration: undefined, reference: undefined });
@@ -125,7 +88,8 @@ async function createPatient(flow, typed) {
     () => t("Your account is ready."),
     () => t("Your account is ready, but your name and date of birth were not saved. Please enter them under Account."),
   );
-  await signIn(me.kept);
+  if (typed.has("stays")) await keepPhrase(me, flow.draft.words);
+  await signIn({ ...me.kept, hasUnsavedPhrase: typed.has("stays") });
   await discardDraft();
-  go(outcome, (await passkeyProblem()) ? takeDestination() : "#/account/passkey");
+  go(outcome, handOver(profile.birthDate) || (await passkeyProblem()) ? takeDestination() : "#/account/passkey");
 }

@@ -32,7 +32,7 @@ export function codeStep(flow) {
   const { phone = "", country, reference } = flow.draft;
   const title = t("Confirm your number");
   if (reference) {
-    const next = buttonLink(flow.addressOf("phrase"), t("Continue"), { main: true });
+    const next = buttonLink(flow.addressOf("details"), t("Continue"), { main: true });
     return { title, content: [callout("good", t("{phone} is confirmed.", { phone })), actions(next)] };
   }
   const code = field(t("6-digit code"), "code", { inputmode: "numeric", autocomplete: "one-time-code" });
@@ -74,5 +74,5 @@ async function verify({ portal, draft, addressOf }, code) {
       ),
     );
   await saveDraft(draft, verified);
-  go(undefined, addressOf("phrase"));
+  go(undefined, addressOf("details"));
 }

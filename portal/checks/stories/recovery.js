@@ -1,0 +1,41 @@
+// A patient who has lost every way to sign in gets her records back in a new account.
+
+import { bundle, newUser, store, userOf } from "../people.js";
+import { allergy } from "../resources.js";
+import { upload } from "./cast.js";
+import { numberOf, signUp } from "./sign-up.js";
+
+const [PHONE, evidence] = ["+447700900331", upload("photo ID checked")];
+
+export async function recovery(stage) {
+  const [lost, name] = [await stage.visitor(), stage.secret("Trial Patient Lo7")];
+  await signUp(lost, PHONE, { name });
+  const old = { id: await numberOf(lost) };
+  await lost.page.context().close();
+  await store(await userOf(stage, "doctor-a"), old, bundle(allergy("Penicillin", "Anaphylaxis")), { title: "Visit" });
+  await newUser(stage, "recovery-officer", "auditor");
+  for (const registrar of ["registrar-a", "registrar-b"])
+    await stage.net.run("office", "appoint", "recovery-officer", "--as", registrar);
+
+  const patient = await stage.visitor();
+  await patient.click("Sign in");
+  await patient.click("Lost your passkey and your recovery phrase?");
+  await patient.shot("recover");
+  await patient.click("Create the new account");
+  await signUp(patient, PHONE, { name, stays: true });
+  await patient.click("Show short code");
+  await patient.shot("recover-desk");
+  const kept = await patient.page.locator(".short-code").textContent();
+  const officer = await (await stage.visitor("recovery-officer")).go(`#/file/${old.id}`);
+  await officer.submit("Link this duplicate", { kept, evidence }, "Link the accounts");
+  await (await patient.click("Check again")).sees("have not been moved yet");
+  const witness = await (await stage.visitor("registrar-insurer")).go("#/together");
+  await witness.submit(
+    "duplicate account",
+    { patient: old.id, kept: await numberOf(patient), evidence },
+    "Link the accounts",
+  );
+  await (await patient.go("#/recover")).sees("Your earlier records are now in this account.");
+  await patient.misses("stay locked");
+  await (await patient.click("Open my chart")).sees("Penicillin");
+}
