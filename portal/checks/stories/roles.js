@@ -9,6 +9,7 @@ import { directLink } from "./direct-link.js";
 import { doubts } from "./doubts.js";
 import { emergency } from "./emergency.js";
 import { endings } from "./endings.js";
+import { caring } from "./family.js";
 import { health } from "./health.js";
 import { hospital } from "./hospital.js";
 import { messages } from "./messages.js";
@@ -39,6 +40,7 @@ const STANDALONE = [
   confirmation,
   hospital,
   recovery,
+  caring,
 ];
 
 const PARTS = 4;

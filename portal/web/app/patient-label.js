@@ -5,7 +5,7 @@ import { birthDay } from "./identity/summary.js";
 import { identitiesOf } from "./identity.js";
 import { link } from "./parts.js";
 import { apart, t } from "./texts.js";
-import { APPOINTMENT } from "./visits/reason.js";
+import { APPOINTMENT, byPatientSide } from "./visits/reason.js";
 
 /** @import { Listed } from "./sdk.js" */
 /** @import { Session } from "./session.js" */
@@ -43,4 +43,9 @@ export async function patientLabel(me, patient, readable) {
 
 /** A profile that was changed after a booking is a new record, which the visit's grant does not cover. @param {Session} me @param {Listed[]} records */
 const nameAtBooking = async (me, records) =>
-  (await me.withCards(records)).find((it) => it.card?.kind === APPOINTMENT && it.author === it.owner)?.card?.source;
+  (
+    await byPatientSide(
+      me,
+      (await me.withCards(records)).filter((it) => it.card?.kind === APPOINTMENT),
+    )
+  )[0]?.card?.source;

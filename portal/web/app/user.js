@@ -1,6 +1,7 @@
 // The person who is signed in: their keys at work, and the names that they know.
 
 import { keep } from "./device.js";
+import { readPrivate, updatePrivate } from "./private-store.js";
 import { apart, t } from "./texts.js";
 
 /** @import { Kept } from "./device.js" */
@@ -12,6 +13,8 @@ import { apart, t } from "./texts.js";
 const DIRECTORY_MS = 60_000;
 /** Most ids in one question to the portal. */
 const IDS_MAX = 300;
+/** In the private store: what a patient calls their carers and wards, by id. */
+const LABELS = "people-names";
 /** These roles work with pseudonyms, and enter them in forms and reports. */
 const SEES_IDS = ["auditor", "hospital-admin", "operator"];
 /** In `localStorage`: where the keys are ("device" or "memory"), and a random id of this sign-in. Other tabs reload when it changes. */
@@ -93,7 +96,18 @@ export class Session {
   async #identify(ids) {
     const staff = await this.findStaff({ ids });
     if (this.role !== "patient" || staff.length === ids.length) return;
-    for (const { guardian } of await this.contracts.identity.guardians(this.id)) this.#carers.add(guardian);
+    const [guardians] = await Promise.all([this.contracts.identity.guardians(this.id), this.learnLabels()]);
+    for (const { guardian } of guardians) this.#carers.add(guardian);
+  }
+
+  /** A page can do without them. */
+  async learnLabels() {
+    Object.assign(this.labels, await readPrivate(this, LABELS).catch(() => undefined));
+  }
+
+  /** @param {string} id @param {string} name */
+  async saveLabel(id, name) {
+    Object.assign(this.labels, await updatePrivate(this, LABELS, (old) => ({ ...old, [id]: name })));
   }
 
   /** Finds out which of a chart's readers or authors are not staff. @param {string[]} ids without the chart's patient */

@@ -1,6 +1,7 @@
 // A user's visits and their state, for both patients and clinicians.
 
 import { unlessOlderPeer } from "../../../sdk/javascript/src/health/refusals.js";
+import { contractsFor } from "./acting.js";
 import { all } from "./sdk.js";
 import { go } from "./shell.js";
 import { locationText } from "./visits/locations.js";
@@ -21,14 +22,14 @@ const SHARING_SECONDS = 60;
 const [POLL_MS, POLL_MS_PER_VISIT] = [2000, 50];
 
 /** The earliest first. @param {Session} me @returns {Promise<Visit[]>} */
-export async function scheduleOf(me) {
-  const listed = await all(me.contracts.appointments.listVisits);
+export async function scheduleOf(me, whose = me.id) {
+  const listed = await all(contractsFor(me, whose).appointments.listVisits);
   return listed.map(({ visit, ...place }) => ({ ...visit, ...place })).sort((a, b) => a.start - b.start);
 }
 
 /** The same, with their payments. @param {Session} me @returns {Promise<Visit[]>} */
-export async function visitsOf(me) {
-  const visits = await scheduleOf(me);
+export async function visitsOf(me, whose = me.id) {
+  const visits = await scheduleOf(me, whose);
   const channels = visits.some((it) => it.channel) ? await all(me.contracts.channels.listMine) : [];
   const payments = new Map(channels.map((it) => [it.id, it]));
   return visits.map((visit) => ({ ...visit, payment: payments.get(visit.channel ?? "") }));
@@ -62,12 +63,12 @@ export const timingOf = (me, { start, end, arrived, made }) => ({
 });
 
 /** Refreshes the page when the visits change, unless that would discard the user's input. @param {Session} me @param {Element} shown @param {Visit[]} visits */
-export function watch(me, shown, visits) {
+export function watch(me, shown, visits, whose = me.id) {
   const stateOf = (/** @type {Visit[]} */ some) => JSON.stringify(some.map((it) => [it, timingOf(me, it)]));
   const [state, pause] = [stateOf(visits), POLL_MS + POLL_MS_PER_VISIT * visits.length];
   const poll = async () => {
     if (!shown.isConnected) return;
-    const latest = document.hidden ? state : await visitsOf(me).then(stateOf, () => state);
+    const latest = document.hidden ? state : await visitsOf(me, whose).then(stateOf, () => state);
     const isBusy = document.querySelector("main details[open] form, [aria-disabled], [aria-busy=true]");
     if (shown.isConnected && !isBusy && latest !== state) go();
     else setTimeout(poll, pause);
@@ -81,3 +82,6 @@ export function cost({ started, rate }, until) {
   const seconds = Math.max(1, until - (started ?? until));
   return { seconds, total: BigInt(rate) * BigInt(Math.ceil(seconds / 60)) };
 }
+
+/** The address of a patient's visits. @param {Session} me @param {string} patient the user or their ward */
+export const visitsAddress = (me, patient) => (patient === me.id ? "#/visits" : `#/family/${patient}/visits`);

@@ -20,7 +20,8 @@ const CONVERSATIONS_AT_ONCE = 10;
 /** @param {Session} me @param {string} [patient] @param {string} [id] of a conversation */
 export async function page(me, patient = me.id, id) {
   const address = location.hash;
-  const chart = await chartOf(me, patient);
+  const isCarer = me.role === "patient" && patient !== me.id;
+  const [chart] = await Promise.all([chartOf(me, patient), isCarer && me.learnLabels()]);
   const { messages, others, unknown } = await sortOut(me, chart);
   const [opened, unread] = await Promise.all([
     openMessages(me, messages),
@@ -33,16 +34,20 @@ export async function page(me, patient = me.id, id) {
   const noMarks = () => callout("warn", t("Unread marks are not available right now."));
   // A conversation that the user left while it was loading has not been read.
   const isRead = address === location.hash && read.some((it) => unread?.includes(it));
+  const name = { name: me.nameOf(patient) };
   const isIncomplete = unknown > 0 || opened.some((it) => !it.isOpened);
   return {
-    title: patient === me.id ? t("Messages") : t("Messages with {name}", { name: me.nameOf(patient) }),
+    title:
+      patient === me.id ? t("Messages") : isCarer ? t("Messages for {name}", name) : t("Messages with {name}", name),
     content: [
       (shown || patient !== me.id) &&
         h(
           "div",
           { class: "bar" },
           shown && link(`#/messages/${patient}`, t("All conversations")),
-          patient !== me.id && (await patientLabel(me, patient, chart)),
+          isCarer
+            ? link(`#/family/${patient}`, t("Back to {name}", name))
+            : patient !== me.id && (await patientLabel(me, patient, chart)),
         ),
       !unread && noMarks(),
       isIncomplete && callout("warn", t("Some records could not be opened, so messages may be missing.")),

@@ -1,5 +1,6 @@
 // Booking in three pages: the doctor, the time, and the reason.
 
+import { contractsFor } from "../acting.js";
 import { h } from "../dom.js";
 import { form } from "../forms.js";
 import { actions, buttonLink, card, empty, facts, faint, link, row, rows } from "../parts.js";
@@ -7,7 +8,7 @@ import { all, randomId } from "../sdk.js";
 import { go } from "../shell.js";
 import { money, t } from "../texts.js";
 import { Mistake } from "../trouble.js";
-import { isUpcoming, scheduleOf, visitsOf } from "../visit.js";
+import { isUpcoming, scheduleOf, visitsAddress, visitsOf } from "../visit.js";
 import { MODES, SPECIALTIES, said } from "../words.js";
 import { byDay, depositOf, feeOf, lengthOf, TIME_ZONE, timeOf, whenOf } from "./labels.js";
 import { locationLine } from "./locations.js";
@@ -23,42 +24,47 @@ const DAYS_AT_ONCE = 7;
 /** The contract's limit on a patient's upcoming visits. */
 const UPCOMING_MAX = 10;
 
-/** The reason of a booking that failed, for the next attempt with the same doctor. */
-let pending = { doctor: "", reason: "" };
+/** The reason of a booking that failed, for the next attempt with the same patient and doctor. */
+let pending = { patient: "", doctor: "", reason: "" };
 
-/** @param {Session} me @param {string} [doctor] @param {string} [slot] */
-export async function bookingPage(me, doctor, slot) {
-  const title = t("Book a visit");
-  if (!doctor) return { title, content: [link("#/visits", t("Back to visits")), await doctors(me)] };
-  const back = link("#/visits/book", t("Choose another doctor"));
-  return { title, content: await steps(me, { doctor, base: `#/visits/book/${doctor}`, back }, slot) };
+/** @param {Session} me @param {string} patient the user or their ward @param {string} [doctor] @param {string} [slot] */
+export async function bookingPage(me, patient, doctor, slot) {
+  const home = visitsAddress(me, patient);
+  const title = patient === me.id ? t("Book a visit") : t("Book a visit for {name}", { name: me.nameOf(patient) });
+  if (!doctor) return { title, content: [link(home, t("Back to visits")), await doctors(me, patient)] };
+  const back = link(`${home}/book`, t("Choose another doctor"));
+  return { title, content: await steps(me, { patient, doctor, base: `${home}/book/${doctor}`, back }, slot) };
 }
 
-/** Books another time with the same doctor, and only then cancels the visit. @param {Session} me @param {string} [id] @param {string} [slot] */
-export async function movingPage(me, id, slot) {
-  const [title, back] = [t("Move a visit"), link("#/visits", t("Back to visits"))];
-  const old = (await visitsOf(me)).find((it) => it.id === id && it.status === "confirmed");
+/** Books another time with the same doctor, and only then cancels the visit. @param {Session} me @param {string} patient @param {string} [id] @param {string} [slot] */
+export async function movingPage(me, patient, id, slot) {
+  const home = visitsAddress(me, patient);
+  const [title, back] = [t("Move a visit"), link(home, t("Back to visits"))];
+  const old = (await visitsOf(me, patient)).find((it) => it.id === id && it.status === "confirmed");
   if (!old) return { title, content: [back, faint(t("This visit can no longer be moved."))] };
-  if (slot) pending = { doctor: old.practitioner, reason: await ownReason(me, old).catch(() => "") };
+  if (slot) pending = { patient, doctor: old.practitioner, reason: await ownReason(me, old).catch(() => "") };
   const kept = faint(t("Your visit on {moment} is cancelled once the new time is booked.", { moment: whenOf(old) }));
   return {
     title,
-    content: [kept, ...(await steps(me, { doctor: old.practitioner, base: `#/visits/move/${id}`, back, old }, slot))],
+    content: [
+      kept,
+      ...(await steps(me, { patient, doctor: old.practitioner, base: `${home}/move/${id}`, back, old }, slot)),
+    ],
   };
 }
 
-/** @param {Session} me @param {{ doctor: string, base: string, back: HTMLElement, old?: Visit }} booking @param {string} [slot] */
-async function steps(me, { doctor, base, back, old }, slot) {
+/** @param {Session} me @param {{ patient: string, doctor: string, base: string, back: HTMLElement, old?: Visit }} booking @param {string} [slot] */
+async function steps(me, { patient, doctor, base, back, old }, slot) {
   const [free] = await Promise.all([freeSlots(me, doctor), me.lookUp([doctor])]);
   const chosen = free.find((it) => it.slot.id === slot);
   return chosen
-    ? [link(base, t("Choose another time")), await confirmation(me, chosen, old)]
-    : [back, slot && faint(noLongerFree()), times(me, doctor, free, base)];
+    ? [link(base, t("Choose another time")), await confirmation(me, patient, chosen, old)]
+    : [back, slot && faint(noLongerFree()), times(me, { patient, doctor, base }, free)];
 }
 
 /** Returns what to tell the patient. @param {Session} me @param {Visit} visit */
 export async function cancelVisit(me, visit) {
-  await me.contracts.appointments.cancel(visit.request);
+  await contractsFor(me, visit.patient).appointments.cancel(visit.request);
   // After a failure the page offers the refund.
   if (isRefundable(visit)) await refund(me, visit).catch(() => {});
   return unshareReason(me, visit).then(
@@ -69,8 +75,8 @@ export async function cancelVisit(me, visit) {
 
 const noLongerFree = () => t("This time is no longer available. Please choose another one.");
 
-/** @param {Session} me */
-async function doctors(me) {
+/** @param {Session} me @param {string} patient */
+async function doctors(me, patient) {
   const name = (/** @type {BookablePractitioner} */ it) => me.nameOf(it.practitioner, it.org);
   const byId = new Map((await all(me.contracts.appointments.listBookable)).map((it) => [it.practitioner, it]));
   const listed = [...byId.values()].sort((a, b) => name(a).localeCompare(name(b)));
@@ -78,21 +84,22 @@ async function doctors(me) {
     row(
       h("strong", { dir: "auto" }, name(it)),
       [...it.specialties.map((one) => said(SPECIALTIES, one)), me.organisation(it.org)],
-      buttonLink(`#/visits/book/${it.practitioner}`, t("See times")),
+      buttonLink(`${visitsAddress(me, patient)}/book/${it.practitioner}`, t("See times")),
     );
-  return card(t("Choose a doctor"), listed.length ? rows(listed, doctorRow, "") : noTimes());
+  return card(t("Choose a doctor"), listed.length ? rows(listed, doctorRow, "") : noTimes(patient === me.id));
 }
 
-const noTimes = () =>
+/** @param {boolean} mayRequest */
+const noTimes = (mayRequest) =>
   empty(
     "calendar",
     t("No available times"),
-    t("Send a request, and a doctor can offer you a time."),
-    buttonLink("#/visits/request", t("Request any doctor")),
+    mayRequest && t("Send a request, and a doctor can offer you a time."),
+    mayRequest && buttonLink("#/visits/request", t("Request any doctor")),
   );
 
-/** @param {Session} me @param {string} doctor @param {FreeSlot[]} free @param {string} base */
-function times(me, doctor, free, base) {
+/** @param {Session} me @param {{ patient: string, doctor: string, base: string }} booking @param {FreeSlot[]} free */
+function times(me, { patient, doctor, base }, free) {
   const time = (/** @type {FreeSlot} */ { slot, offer }) =>
     h(
       "a",
@@ -108,13 +115,15 @@ function times(me, doctor, free, base) {
   );
   return card(
     t("Choose a time with {name}", { name: me.nameOf(doctor) }),
-    free.length ? [faint(t("Times are in your time zone ({zone}).", { zone: TIME_ZONE })), days] : noTimes(),
+    free.length
+      ? [faint(t("Times are in your time zone ({zone}).", { zone: TIME_ZONE })), days]
+      : noTimes(patient === me.id),
   );
 }
 
-/** @param {Session} me @param {FreeSlot} free @param {Visit} [old] the visit that it replaces */
-async function confirmation(me, { slot, offer }, old) {
-  const [rate, request] = [offer?.rate ?? 0, { id: randomId() }];
+/** @param {Session} me @param {string} patient @param {FreeSlot} free @param {Visit} [old] the visit that it replaces */
+async function confirmation(me, patient, { slot, offer }, old) {
+  const [rate, request] = [offer?.rate ?? 0, { id: randomId(), patient }];
   const booking = form(reasonFields(), old ? t("Move to this time") : t("Book this visit"), async (typed) => {
     const outcome = await book(me, request, slot, typed.text("reason"));
     const ending =
@@ -123,9 +132,10 @@ async function confirmation(me, { slot, offer }, old) {
         () => t("The earlier visit is cancelled."),
         () => t("The earlier visit could not be cancelled. Please cancel it below."),
       ));
-    go([outcome, ending && ` ${ending}`], "#/visits");
+    go([outcome, ending && ` ${ending}`], visitsAddress(me, patient));
   });
-  if (pending.doctor === slot.practitioner) booking.querySelector("textarea")?.append(pending.reason);
+  if (pending.patient === patient && pending.doctor === slot.practitioner)
+    booking.querySelector("textarea")?.append(pending.reason);
   const where =
     slot.mode === "in-person"
       ? await locationLine(me, { ...slot, ...offer })
@@ -133,6 +143,7 @@ async function confirmation(me, { slot, offer }, old) {
   return card(
     t("Check and confirm"),
     facts([
+      [t("Patient"), patient !== me.id && me.nameOf(patient)],
       [t("Doctor"), `${me.nameOf(slot.practitioner)}, ${me.organisation(slot.org)}`],
       [t("When"), `${whenOf(slot)} (${lengthOf(slot)})`],
       [t("Where"), where],
@@ -154,16 +165,17 @@ async function confirmation(me, { slot, offer }, old) {
   );
 }
 
-/** The slot is taken first, so that a doctor learns nothing from a booking that fails. Returns what to tell the patient. @param {Session} me @param {{ id: string }} request @param {Slot} slot @param {string} reason */
+/** The slot is taken first, so that a doctor learns nothing from a booking that fails. Returns what to tell the patient. @param {Session} me @param {{ id: string, patient: string }} request @param {Slot} slot @param {string} reason */
 async function book(me, request, slot, reason) {
   if (!reason) throw new Mistake(t("Enter a reason for the visit."));
-  pending = { doctor: slot.practitioner, reason };
-  await refuseIfBlocked(me, slot.practitioner);
-  const visit = await me.contracts.appointments
-    .book(request.id, slot.id)
-    .catch((error) => recovered(me, request.id, slot, error));
+  const { patient } = request;
+  pending = { patient, doctor: slot.practitioner, reason };
+  await refuseIfBlocked(me, patient, slot.practitioner);
+  const visit = await contractsFor(me, patient)
+    .appointments.book(request.id, slot.id)
+    .catch((error) => recovered(me, request, slot, error));
   if (visit.status === "accepted") await payOrCancel(me, request, visit);
-  pending = { doctor: "", reason: "" };
+  pending = { patient: "", doctor: "", reason: "" };
   return addReason(me, visit, reason).then(
     () => t("Your visit is booked."),
     () => t("Your visit is booked, but the reason may not have reached the doctor. Please check it below."),
@@ -174,20 +186,20 @@ async function book(me, request, slot, reason) {
 async function payOrCancel(me, request, visit) {
   await confirmVisit(me, visit).catch(async (error) => {
     if (error.code !== LOW_BALANCE) throw error;
-    await me.contracts.appointments.cancel(request.id);
+    await contractsFor(me, visit.patient).appointments.cancel(request.id);
     request.id = randomId();
     throw error;
   });
 }
 
-/** The visit, if an earlier attempt booked it. Otherwise explains the failure. @param {Session} me @param {string} request @param {Slot} slot @param {unknown} error */
+/** The visit, if an earlier attempt booked it. Otherwise explains the failure. @param {Session} me @param {{ id: string, patient: string }} request @param {Slot} slot @param {unknown} error */
 async function recovered(me, request, slot, error) {
   const [visits, free] = await Promise.all([
-    scheduleOf(me),
+    scheduleOf(me, request.patient),
     all(me.contracts.appointments.listFreeSlots, slot.practitioner),
   ]).catch(() => Promise.reject(error));
   const upcoming = visits.filter((it) => isUpcoming(me, it));
-  const booked = visits.find((it) => it.request === request && (isUpcoming(me, it) || it.status === "accepted"));
+  const booked = visits.find((it) => it.request === request.id && (isUpcoming(me, it) || it.status === "accepted"));
   if (booked) return booked;
   if (Object(error).unsure) throw error;
   if (upcoming.some((it) => it.start < slot.end && slot.start < it.end))

@@ -2,6 +2,7 @@
 
 import { ABSENT, STATE } from "../../../../sdk/javascript/src/health/refusals.js";
 import { attempt, patiently } from "../../../../sdk/javascript/src/wire/patience.js";
+import { contractsFor } from "../acting.js";
 import { all } from "../sdk.js";
 import { depositOf } from "./labels.js";
 
@@ -53,11 +54,12 @@ export async function withdrawSlot(me, slot) {
 
 /** Confirms a visit, and pays its deposit. @param {Session} me @param {Match} visit */
 export async function confirmVisit(me, visit) {
-  const { appointments } = me.contracts;
+  const { appointments } = contractsFor(me, visit.patient);
   const deposit = /** @type {const} */ ({ mode: "uni", amount: `${depositOf(visit, visit.rate)}` });
-  const terms = (await hasOwnPool(me)) && (await appointments.depositTerms(visit.id, deposit));
+  const terms =
+    (await me.person.forPatient(visit.patient, isAtHome)) && (await appointments.depositTerms(visit.id, deposit));
   if (!terms) return appointments.confirm(visit.id, deposit);
-  await appointments.openDeposit(terms);
+  await me.contracts.appointments.openDeposit(terms);
   return afterMain(() => appointments.confirm(visit.id, deposit));
 }
 

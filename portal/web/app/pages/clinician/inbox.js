@@ -71,7 +71,7 @@ const PARTS = [
     state: sentReferrals,
     content: (me) => listed(sentRows(me), t("No open referrals.")),
   },
-  { icon: "calendar", title: t("New bookings"), state: scheduleOf, content: newBookings },
+  { icon: "calendar", title: t("New bookings"), state: (me) => scheduleOf(me), content: newBookings },
   {
     icon: "clock",
     title: t("Visit requests"),

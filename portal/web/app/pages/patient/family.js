@@ -1,27 +1,52 @@
-// The people for whom the user acts as a parent or guardian, and their records.
+// The people for whom the user acts as a parent, guardian or carer, and their records.
 
-import { addForm, chartOf, timeline } from "../../chart.js";
+import { contractsFor } from "../../acting.js";
+import { addForm, chartOf, oneLine, timeline } from "../../chart.js";
 import { h } from "../../dom.js";
-import { button, form } from "../../forms.js";
+import { button, field, form } from "../../forms.js";
+import { healthIn } from "../../health/load.js";
 import { patientField, patientFrom } from "../../identity/patient-field.js";
 import { identitiesOf } from "../../identity.js";
-import { actions, buttonLink, callout, empty, faint, folded, icon, link, panel, row, rows } from "../../parts.js";
+import { actions, callout, deferred, empty, faint, folded, icon, link, panel, row, rows, tiles } from "../../parts.js";
 import { inForce, permissionRow } from "../../permissions.js";
-import { all, textOf } from "../../sdk.js";
+import { all } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { day, t } from "../../texts.js";
+import { carersPanel, isCarersPermit } from "./carers.js";
 
 /** @import { Grant, Guardian } from "../../model.js" */
 /** @import { Session } from "../../session.js" */
 
-/** @param {Session} me @param {string} [chosen] */
-export async function page(me, chosen) {
+/** @typedef {{ patient: string, until: number, mayWrite: boolean, guardianship?: Guardian }} Ward */
+
+/** @param {Session} me @returns {Promise<Ward[]>} */
+async function wardsOf(me) {
+  const [guardianships, grants] = await Promise.all([
+    me.contracts.identity.wards(),
+    all(me.contracts.consent.listForMe),
+    me.learnLabels(),
+  ]);
+  const permits = grants.filter(isCarersPermit);
+  return [...new Set([...guardianships, ...permits].map((it) => it.patient))].map((patient) => {
+    const [guardianship, own] = [
+      guardianships.find((it) => it.patient === patient),
+      permits.filter((it) => it.patient === patient),
+    ];
+    const until = guardianship?.until ?? Math.max(...own.map((it) => it.until));
+    return { patient, until, guardianship, mayWrite: own.some((it) => it.verbs.includes("submit")) };
+  });
+}
+
+/** @param {Session} me @param {string} [chosen] @param {string} [part] @param {string[]} rest */
+export async function page(me, chosen, part, ...rest) {
   const { identity } = me.contracts;
-  const wards = await identity.wards();
+  const wards = await wardsOf(me);
   const ward = wards.find((it) => it.patient === chosen);
-  if (ward) return wardPage(me, ward);
   // Listing a chart finds the name. It is logged, so it is done only for names that are not known yet.
-  await Promise.allSettled(wards.filter((it) => !knownName(me, it.patient)).map((it) => learnName(me, it.patient)));
+  const unnamed = (ward ? [ward] : wards).filter((it) => !knownName(me, it.patient));
+  await Promise.allSettled(unnamed.map((it) => learnName(me, it.patient)));
+  if (ward && part === "visits") return (await import("./visits.js")).visitsPage(me, ward.patient, ...rest);
+  if (ward) return wardPage(me, ward);
   const accepting = form(
     [
       patientField(me, t("Person you care for"), "id"),
@@ -47,15 +72,18 @@ export async function page(me, chosen) {
     title: t("Family"),
     content: [
       panel({ icon: "people", title: t("People you care for") }, list),
+      deferred(carersPanel(me)),
       folded(t("Accept a guardianship"), accepting),
     ],
   };
 }
 
-/** A child has no profile of their own, so their name comes from a hospital's registration. @param {Session} me @param {string} ward */
+/** A child has no profile of their own, so their name comes from a hospital's registration, or else from any record. @param {Session} me @param {string} ward */
 async function learnName(me, ward) {
   const records = await chartOf(me, ward);
   if (!knownName(me, ward)) await identitiesOf(me, new Map([[ward, records]]));
+  const name = !knownName(me, ward) && (await healthIn(me, ward, records)).chart.patient.name;
+  if (name) await me.saveLabel(ward, oneLine(name));
 }
 
 /** Fetches the keys of earlier records, and returns what to tell the guardian. @param {Session} me @param {string} ward @param {string} done */
@@ -65,23 +93,25 @@ async function unlock(me, ward, done) {
 }
 
 /** @param {Session} me @param {string} ward */
-const knownName = (me, ward) => me.kept.names?.[ward]?.name;
+const knownName = (me, ward) => me.kept.names?.[ward]?.name || me.labels[ward];
 
 /** @param {Session} me @param {string} ward */
 const wardName = (me, ward) => knownName(me, ward) || me.numbered(t("Family member"), ward);
 
-/** @param {Session} me @param {Guardian} ward */
-function wardRow(me, { patient, until }) {
+/** @param {Session} me @param {Ward} ward */
+function wardRow(me, { patient, until, guardianship }) {
   const end = () => me.contracts.identity.endGuardian(patient, me.id).then(() => go(t("Guardianship ended.")));
   return row(
     link(`#/family/${patient}`, wardName(me, patient)),
     [
-      t("You are their guardian until {day}", { day: day(until) }),
-      !knownName(me, patient) && t("Their name appears once you can open their records."),
+      guardianship
+        ? t("You are their guardian until {day}", { day: day(until) })
+        : t("They have invited you as a carer until {day}", { day: day(until) }),
     ],
-    button(t("End guardianship"), end, {
-      sure: t("End this guardianship? Any access you granted on their behalf will also be revoked."),
-    }),
+    guardianship &&
+      button(t("End guardianship"), end, {
+        sure: t("End this guardianship? Any access you granted on their behalf will also be revoked."),
+      }),
   );
 }
 
@@ -90,17 +120,9 @@ async function actFor(me, ward, name, ...args) {
   return (await me.contracts.identity.actFor(ward, { function: name, args })).done;
 }
 
-/** A list is only evaluated, so it leaves no transaction. @param {Session} me @param {string} ward @param {string} after @param {number} limit */
-async function grantsOf(me, ward, after, limit) {
-  const listing = JSON.stringify({ function: "consent:ListMine", args: [after, `${limit}`] });
-  const result = await me.person.gateway.evaluate({ chaincode: "health", args: ["identity:ActFor", ward, listing] });
-  return JSON.parse(JSON.parse(textOf(result)).answer);
-}
-
 /** @param {Session} me @param {string} ward */
 async function permissionsOf(me, ward) {
-  /** @type {Grant[]} */
-  const grants = await all(grantsOf, me, ward);
+  const grants = await all(contractsFor(me, ward).consent.listMine);
   const lasting = inForce(me, grants).filter(({ grantee }) => !("subject" in grantee && grantee.subject === me.id));
   const ending = {
     endAccess: (/** @type {string} */ person) => actFor(me, ward, "consent:EndAccess", person),
@@ -112,12 +134,34 @@ async function permissionsOf(me, ward) {
   );
 }
 
-/** @param {Session} me @param {Guardian} guardian */
-async function wardPage(me, { patient: ward, powers }) {
+/** A booking also stores its reason and shares it, and a second guardian could not repeat those calls. @param {Guardian} [guardianship] */
+const mayBook = (guardianship) =>
+  guardianship &&
+  !guardianship.jointly &&
+  /** @type {const} */ (["appointments", "records", "consent"]).every((it) => guardianship.powers.includes(it));
+
+/** @param {Session} me @param {string} ward */
+const naming = (me, ward) =>
+  form(
+    [field(t("Their name"), "name", { maxlength: 200, dir: "auto" }, t("No record that you can open has their name."))],
+    t("Save"),
+    (typed) => me.saveLabel(ward, oneLine(typed.text("name"))).then(() => go()),
+  );
+
+/** @param {Session} me @param {Ward} ward */
+async function wardPage(me, { patient: ward, mayWrite, guardianship }) {
   const [chart, permissions] = await Promise.all([
     chartOf(me, ward),
-    powers.includes("consent") && permissionsOf(me, ward),
+    guardianship?.powers.includes("consent") && permissionsOf(me, ward),
   ]);
+  /** @type {Parameters<typeof tiles>[0]} */
+  const ways = [];
+  if (guardianship?.powers.includes("records") ?? true)
+    ways.push(
+      [`#/ward/${ward}`, "heart", t("View health summary")],
+      [`#/messages/${ward}`, "message", t("Their messages")],
+    );
+  if (mayBook(guardianship)) ways.push([`#/family/${ward}/visits`, "calendar", t("Their visits")]);
   return {
     title: wardName(me, ward),
     content: [
@@ -127,14 +171,15 @@ async function wardPage(me, { patient: ward, powers }) {
           name: wardName(me, ward),
         }),
       ),
-      powers.includes("records") &&
+      !knownName(me, ward) && naming(me, ward),
+      tiles(ways),
+      h("h2", {}, icon("file"), t("Documents")),
+      mayWrite && folded(t("Add a document"), addForm(me, ward)),
+      ...timeline(me, chart, t("There are no records that you may open.")),
+      guardianship?.powers.includes("records") &&
         actions(
-          buttonLink(`#/ward/${ward}`, t("View health summary"), { main: true }),
           button(t("Unlock older records"), () => unlock(me, ward, t("You can open their older records.")).then(go)),
         ),
-      h("h2", {}, icon("file"), t("Documents")),
-      folded(t("Add a document"), addForm(me, ward)),
-      ...timeline(me, chart, t("No records are available to you yet. You can add a document above.")),
       permissions,
     ],
   };

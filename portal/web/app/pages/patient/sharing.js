@@ -41,6 +41,7 @@ export async function page(me) {
         ["#/activity", "eye", t("Who looked")],
         ["#/privacy", "hidden", t("Hide by subject")],
         ["#/links", "link", t("Share by link")],
+        ["#/family", "people", t("Invite a carer")],
         ["#/card", "qr", t("Patient card")],
       ]),
       card(

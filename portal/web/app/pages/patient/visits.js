@@ -1,6 +1,7 @@
 // A patient's visits: upcoming ones with their next steps, open requests, and past ones.
 
 import { unlessAbsent } from "../../../../../sdk/javascript/src/health/refusals.js";
+import { contractsFor } from "../../acting.js";
 import { h } from "../../dom.js";
 import { button, form } from "../../forms.js";
 import { appointmentRow, appointmentsOf, startOf } from "../../health/appointments.js";
@@ -11,7 +12,7 @@ import { actions, buttonLink, callout, card, deferred, empty, faint, onDemand, r
 import { all } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { moment, money, t } from "../../texts.js";
-import { cost, isCurrent, isOpen, isUpcoming, OFF, timingOf, visitsOf, watch } from "../../visit.js";
+import { cost, isCurrent, isOpen, isUpcoming, OFF, timingOf, visitsAddress, visitsOf, watch } from "../../visit.js";
 import { bookingPage, cancelVisit, movingPage } from "../../visits/booking.js";
 import { depositOf } from "../../visits/labels.js";
 import { confirmVisit, isRefundable, refund } from "../../visits/pools.js";
@@ -25,15 +26,18 @@ import { SPECIALTIES, said } from "../../words.js";
 /** @import { Session } from "../../session.js" */
 /** @import { Visit } from "../../visit.js" */
 
-/** @param {Session} me @param {string} [part] @param {string[]} rest */
-export async function page(me, part, ...rest) {
-  if (part === "book") return bookingPage(me, ...rest);
-  if (part === "move") return movingPage(me, ...rest);
-  if (part === "request") return requestPage(me);
+/** @param {Session} me @param {string[]} parts */
+export const page = (me, ...parts) => (parts[0] === "request" ? requestPage(me) : visitsPage(me, me.id, ...parts));
+
+/** @param {Session} me @param {string} patient the user or their ward @param {string} [part] @param {string[]} rest */
+export async function visitsPage(me, patient, part, ...rest) {
+  if (part === "book") return bookingPage(me, patient, ...rest);
+  if (part === "move") return movingPage(me, patient, ...rest);
+  const isOwn = patient === me.id;
   const [requests, visits, health] = await Promise.all([
-    all(me.contracts.appointments.listMine),
-    visitsOf(me),
-    healthOf(me, me.id).catch(() => undefined),
+    isOwn ? all(me.contracts.appointments.listMine) : [],
+    visitsOf(me, patient),
+    healthOf(me, patient).catch(() => undefined),
   ]);
   const waiting = requests.filter((it) => it.status === "open");
   // A doctor's cancellation stays at the top until its time has passed, so that it is not missed.
@@ -41,13 +45,13 @@ export async function page(me, part, ...rest) {
   const [current, earlier] = [visits.filter(isAtTop), visits.filter((it) => !isAtTop(it))];
   const list = (/** @type {Visit[]} */ some) => rows(some, (it) => ownRow(me, it), "", VISITS_AT_ONCE);
   return {
-    title: t("Visits"),
+    title: isOwn ? t("Visits") : t("Visits of {name}", { name: me.nameOf(patient) }),
     content: [
       actions(
-        buttonLink("#/visits/book", t("Book a visit"), { main: true }),
-        buttonLink("#/visits/request", t("Request any doctor")),
+        buttonLink(`${visitsAddress(me, patient)}/book`, t("Book a visit"), { main: true }),
+        isOwn && buttonLink("#/visits/request", t("Request any doctor")),
       ),
-      watch(me, card(t("Your visits"), upcoming(me, current, health)), visits),
+      watch(me, card(isOwn ? t("Your visits") : t("Upcoming visits"), upcoming(me, current, health)), visits, patient),
       waiting.length > 0 &&
         card(
           t("Waiting for an offer"),
@@ -96,7 +100,7 @@ function ownRow(me, visit) {
 /** The reason, or the step that is missing before the doctor can read one. @param {Session} me @param {Visit} visit */
 async function reasonPart(me, visit) {
   const record = await me.person
-    .forPatient(me.id, (it) => it.contracts.records.authored(visit.request))
+    .forPatient(visit.patient, (it) => it.contracts.records.authored(visit.request))
     .catch(unlessAbsent);
   const adding = () =>
     form(reasonFields(visit.request), t("Send to the doctor"), (typed) =>
@@ -111,13 +115,13 @@ async function reasonPart(me, visit) {
   return [
     reason,
     callout("warn", t("The doctor cannot read this reason.")),
-    actions(step(t("Send to the doctor"), () => shareReason(me, visit))),
+    visit.patient === me.id && actions(step(t("Send to the doctor"), () => shareReason(me, visit))),
   ];
 }
 
 /** @param {Session} me @param {Visit} visit */
 function stepsOf(me, visit) {
-  const [{ appointments }, { id, status, rate }] = [me.contracts, visit];
+  const [{ appointments }, { id, status, rate }] = [contractsFor(me, visit.patient), visit];
   const { canCheckIn, hasBegun, isOverdue } = timingOf(me, visit);
   const amount = `${depositOf(visit, rate)}`;
   const confirming = rate ? t("Confirm with a deposit of {amount}", { amount: money(amount) }) : t("Confirm");
@@ -126,7 +130,9 @@ function stepsOf(me, visit) {
     ["offered", "accepted"].includes(status) && step(t("Decline"), () => appointments.decline(id), false),
     status === "confirmed" && canCheckIn && step(t("Check in"), () => appointments.checkIn(id)),
     ["confirmed", "cancelled", "released"].includes(status) && !hasBegun && calendarButton(me, visit),
-    status === "confirmed" && !hasBegun && buttonLink(`#/visits/move/${id}`, t("Move visit")),
+    status === "confirmed" &&
+      !hasBegun &&
+      buttonLink(`${visitsAddress(me, visit.patient)}/move/${id}`, t("Move visit")),
     status === "confirmed" &&
       button(t("Cancel visit"), () => cancelVisit(me, visit).then(go), { sure: t("Cancel this visit?") }),
     status === "checked-in" && isOverdue && step(t("Report a no-show"), () => appointments.noShow(id), false),

@@ -12,6 +12,8 @@ export async function page(me, ward, topic = "") {
   const name = health.chart.patient.name ?? me.nameOf(ward);
   if (!health.records.length)
     return { title: name, content: [callout("plain", t("There are no records that you may open."))] };
+  const actionsFor =
+    topic === "medications" ? await (await import("../../health/refills.js")).refills(health) : undefined;
   return {
     title: name,
     content: [
@@ -23,7 +25,7 @@ export async function page(me, ward, topic = "") {
       ),
       closureNotice(await accountOf(me, ward), "#/ward"),
       topicLinks(base, topic),
-      ...section({ health }, base, topic),
+      ...section({ health, actionsFor }, base, topic),
     ],
   };
 }
