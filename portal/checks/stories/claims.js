@@ -52,6 +52,10 @@ async function enrol(cast) {
   await clerk.submit("Enrol a patient", { id: sdk.patient.id, until: inDays(500) }, "Enrol");
   await clerk.sees("already has cover on some of these days");
   await clerk.shot("members");
+  // From here on the clerk works in a browser that has never seen the plan file.
+  await clerk.page.context().close();
+  cast.clerk = await stage.visitor("billing-clerk");
+  await (await cast.clerk.go("#/members")).sees("Member M-1");
   await patient.go("#/insurance");
   await patient.sees(/100\.00.USD of 100\.00.USD remaining/);
   return paper;

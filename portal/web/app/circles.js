@@ -2,12 +2,15 @@
 
 import { fileText } from "./forms.js";
 import { download } from "./parts.js";
+import { readPrivate, updatePrivate } from "./private-store.js";
 import { moment, t } from "./texts.js";
 import { Mistake } from "./trouble.js";
 
 /** @import { Typed } from "./forms.js" */
 /** @import { Paper } from "./sdk/claims.js" */
 /** @import { Session } from "./session.js" */
+
+const PLANS = "plans";
 
 /** Those of the own organisation, each with its other member and the caller in it. @param {Session} me */
 export function circlesOf(me) {
@@ -40,7 +43,7 @@ export const enterWith = async (me, org) => enter(me, await me.ask("enter", { id
 export const ifEntered = (listing) =>
   listing.catch((error) => (error.code === "CR-CC-022" ? /** @type {T[]} */ ([]) : Promise.reject(error)));
 
-/** This device keeps the parts that concern the own organisation. @param {Session} me @param {Typed} typed */
+/** Keeps the parts that concern the own organisation. @param {Session} me @param {Typed} typed */
 export async function loadPlans(me, typed) {
   const { readPlans } = await import("./sdk/claims.js");
   const own = readPlans(await fileText(typed, "plan")).filter(({ plan }) =>
@@ -53,16 +56,31 @@ export async function loadPlans(me, typed) {
   }
 }
 
-/** An older file takes no member away. @param {Session} me @param {Paper} paper */
-export function keepPlan(me, paper) {
-  const plans = me.kept.plans ?? [];
+/** An older file takes no member away. @param {Paper[]} plans @param {Paper} paper */
+function withPlan(plans, paper) {
   const known = plans.find((it) => it.plan.id === paper.plan.id);
   const members = [known, paper]
     .flatMap((it) => Object.entries(it?.members ?? {}))
     .sort((a, b) => a[1].enrolment.until - b[1].enrolment.until);
-  return me.remember({
-    plans: [{ ...paper, members: Object.fromEntries(members) }, ...plans.filter((it) => it !== known)],
-  });
+  return [{ ...paper, members: Object.fromEntries(members) }, ...plans.filter((it) => it !== known)];
+}
+
+/** On this device and, encrypted, in the account. @param {Session} me @param {Paper} paper */
+export async function keepPlan(me, paper) {
+  await me.remember({ plans: withPlan(me.kept.plans ?? [], paper) });
+  // After a failure, `syncPlans` tries again. A plan that is too large stays on this device only.
+  await updatePrivate(me, PLANS, (stored = []) => withPlan(stored, paper)).catch(() => {});
+}
+
+/** Gives this device the account's plans, and the account those that only this device has. @param {Session} me */
+export async function syncPlans(me) {
+  /** @type {Paper[]} */
+  const stored = (await readPrivate(me, PLANS).catch(() => undefined)) ?? [];
+  const own = me.kept.plans ?? [];
+  const lacking = own.filter((it) => !stored.some(({ plan }) => plan.id === it.plan.id));
+  const plans = stored.reduceRight(withPlan, own);
+  if (JSON.stringify(plans) !== JSON.stringify(own)) await me.remember({ plans });
+  for (const paper of lacking) await updatePrivate(me, PLANS, (old = []) => withPlan(old, paper)).catch(() => {});
 }
 
 /** @param {Paper} paper */

@@ -26,6 +26,12 @@ export const PUBLIC = {
 /** Stands in for any page of a patient whose hospital is down. @param {Session} me @returns {Promise<Page>} */
 export const outagePage = async (me) => (await import("./pages/patient/outage.js")).page(me);
 
+/** For a page that needs the account's insurance plans. @param {Route["load"]} load @returns {Route["load"]} */
+const withPlans = (load) => async () => {
+  const [{ page }, { syncPlans }] = await Promise.all([load(), import("./circles.js")]);
+  return { page: (me, ...parts) => syncPlans(me).then(() => page(me, ...parts)) };
+};
+
 /** @type {Record<string, Route>} */
 const SHARED = {
   record: { under: "", load: () => import("./pages/record.js") },
@@ -76,18 +82,18 @@ const BY_ROLE = {
     money,
     patient: { under: "", load: () => import("./pages/clinician/chart.js") },
     emergency: { under: "", load: () => import("./pages/clinician/emergency.js") },
-    billing: { under: "", load: () => import("./pages/clinician/billing.js") },
-    claim: { under: "", load: () => import("./pages/clinician/claim.js") },
+    billing: { under: "", load: withPlans(() => import("./pages/clinician/billing.js")) },
+    claim: { under: "", load: withPlans(() => import("./pages/clinician/claim.js")) },
     messages: { under: "inbox", load: () => import("./pages/messages.js") },
     record,
   },
   insurer: {
-    "": { label: t("Claims"), icon: "bill", load: () => import("./pages/insurer/claims.js") },
-    claim: { under: "", load: () => import("./pages/insurer/claim.js") },
-    payments: { label: t("Payments"), icon: "check", load: () => import("./pages/insurer/payments.js") },
-    members: { label: t("Members"), icon: "people", load: () => import("./pages/insurer/members.js") },
-    member: { under: "members", load: () => import("./pages/insurer/member.js") },
-    plans: { label: t("Plans"), icon: "shield", load: () => import("./pages/insurer/plans.js") },
+    "": { label: t("Claims"), icon: "bill", load: withPlans(() => import("./pages/insurer/claims.js")) },
+    claim: { under: "", load: withPlans(() => import("./pages/insurer/claim.js")) },
+    payments: { label: t("Payments"), icon: "check", load: withPlans(() => import("./pages/insurer/payments.js")) },
+    members: { label: t("Members"), icon: "people", load: withPlans(() => import("./pages/insurer/members.js")) },
+    member: { under: "members", load: withPlans(() => import("./pages/insurer/member.js")) },
+    plans: { label: t("Plans"), icon: "shield", load: withPlans(() => import("./pages/insurer/plans.js")) },
     money,
   },
   researcher: { "": studies, money, record },

@@ -1,7 +1,8 @@
-// An insurer's plans on this device, ready for work.
+// An insurer's plans, ready for work.
 
 import { circlesOf, enter } from "../circles.js";
 import { Desk } from "../sdk/claims.js";
+import { t } from "../texts.js";
 
 /** @import { Person } from "../sdk.js" */
 /** @import { Session } from "../session.js" */
@@ -19,6 +20,17 @@ export function desksOf(me) {
 
 /** None without the plan's file. @param {Session} me @param {string} plan */
 export const deskOf = (me, plan) => desksOf(me).find((it) => it.paper.plan.id === plan);
+
+/** An insurer is not told names, so a member is called by their member number. @param {Session} me @param {string} plan @param {string} patient */
+export async function memberName(me, plan, patient) {
+  const number = (
+    await deskOf(me, plan)
+      ?.members.account(patient)
+      .catch(() => undefined)
+  )?.memberNumber;
+  if (number) me.labels[patient] = t("Member {number}", { number });
+  return me.nameOf(patient);
+}
 
 /** @param {Session} me @param {NonNullable<Session["kept"]["plans"]>} plans */
 function open(me, plans) {

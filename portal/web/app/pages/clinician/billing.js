@@ -31,7 +31,7 @@ export async function page(me, patient, chosen) {
   const loading = form([fileField(t("Plan file"), "plan")], t("Import"), (typed) =>
     loadPlans(me, typed).then(() => go()),
   );
-  const missing = t("This patient is not in any plan on this device. Ask their insurer for the latest plan file.");
+  const missing = t("This patient is not in any of your plans. Ask their insurer for the latest plan file.");
   const entries = plans.flatMap(({ paper, entries }) => entries.map((it) => ({ ...it, paper })));
   return {
     title: t("Billing: {name}", { name: me.nameOf(patient) }),

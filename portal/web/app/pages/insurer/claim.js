@@ -1,7 +1,7 @@
 // One claim: who pays what and why, and the insurer's next steps. Opening it appears in the patient's access log.
 
 import { claimName, flagsOf, isFinal, serviceNames } from "../../claim.js";
-import { deskOf } from "../../claims/desks.js";
+import { deskOf, memberName } from "../../claims/desks.js";
 import { claimFacts, historyCard, lineTable } from "../../claims/explanation.js";
 import { inPlainWords, plainly } from "../../claims/refusals.js";
 import { box, button, form, lines } from "../../forms.js";
@@ -24,6 +24,7 @@ export async function page(me, plan, id) {
   const unreviewed = await desk.review();
   const entry = await desk.contract.claimEntry(id);
   const { claim } = entry;
+  await memberName(me, plan, claim.patient);
   /** A claim that cannot be previewed can still be denied or put on hold. @type {HTMLElement[]} */
   const problems = [];
   const note = (/** @type {CarecordError} */ error) => void problems.push(callout("warn", told(plainly(error))));

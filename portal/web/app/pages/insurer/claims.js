@@ -5,12 +5,12 @@ import { circlesOf, ifEntered } from "../../circles.js";
 import { flagsOf, isFinal, isSettled } from "../../claim.js";
 import { failureList } from "../../claims/batch.js";
 import { claimCells } from "../../claims/cells.js";
-import { deskOf, desksOf } from "../../claims/desks.js";
+import { deskOf, desksOf, memberName } from "../../claims/desks.js";
 import { isPayable, paymentForms } from "../../claims/paying.js";
 import { h } from "../../dom.js";
 import { button } from "../../forms.js";
 import { longTable } from "../../long-table.js";
-import { buttonLink, callout, card, empty, link } from "../../parts.js";
+import { buttonLink, callout, card, deferred, empty, link } from "../../parts.js";
 import { listClaims } from "../../sdk/claims.js";
 import { go } from "../../shell.js";
 import { t } from "../../texts.js";
@@ -86,7 +86,7 @@ function cellsOf(me, entry) {
   const { name, status, amount } = claimCells(me, entry, paper);
   const clear = () => where.contracts.claims.clearFlags(claim.id).then(() => go(t("The claim is ready to settle.")));
   return [
-    [name, h("small", {}, me.nameOf(claim.patient))],
+    [name, deferred(memberName(me, claim.plan, claim.patient).then((it) => h("small", {}, it)))],
     [me.organisation(claim.provider), h("small", {}, me.nameOf(claim.practitioner))],
     [status, flagsOf(claim), isFinal(entry) && claim.flags.length > 0 && button(t("Release hold"), clear)],
     amount("submitted"),

@@ -2,7 +2,7 @@
 
 import { planName } from "../../circles.js";
 import { datesOf } from "../../claim.js";
-import { deskOf, desksOf } from "../../claims/desks.js";
+import { deskOf, desksOf, memberName } from "../../claims/desks.js";
 import { benefitFacts } from "../../claims/explanation.js";
 import { inPlainWords } from "../../claims/refusals.js";
 import { choice, field, form } from "../../forms.js";
@@ -26,7 +26,7 @@ export async function page(me, plan, patient) {
     return row(datesOf(it.from, it.until), [paper && planName(me, paper)]);
   };
   return {
-    title: me.nameOf(patient),
+    title: await memberName(me, plan, patient),
     content: [
       actions(link("#/members", t("Back to members"))),
       card(t("Insurance cover"), benefitFacts(me, benefits)),

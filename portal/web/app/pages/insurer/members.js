@@ -2,7 +2,7 @@
 
 import { planName } from "../../circles.js";
 import { datesOf } from "../../claim.js";
-import { desksOf } from "../../claims/desks.js";
+import { desksOf, memberName } from "../../claims/desks.js";
 import { inPlainWords } from "../../claims/refusals.js";
 import { explained } from "../../explained.js";
 import { choice, field, form } from "../../forms.js";
@@ -23,7 +23,7 @@ export async function page(me) {
   const desks = desksOf(me);
   const none = empty(
     "shield",
-    t("No plans on this device"),
+    t("No plans yet"),
     t("Create a plan, or import the file of an existing one."),
     buttonLink("#/plans", t("Manage plans")),
   );
@@ -38,9 +38,8 @@ export async function page(me) {
 /** @param {Session} me @param {Desk} desk */
 async function memberCard(me, { members, paper }) {
   const covers = (await members.list()).filter((it) => it.from <= it.until).sort((a, b) => a.until - b.until);
-  const list = longTable(t("Members"), [t("Patient"), t("Member number"), t("Period of cover")], covers, (it) => [
-    link(`#/member/${it.plan}/${it.member}`, me.nameOf(it.member)),
-    deferred(members.account(it.member).then((account) => account.memberNumber)),
+  const list = longTable(t("Members"), [t("Patient"), t("Period of cover")], covers, (it) => [
+    deferred(memberName(me, it.plan, it.member).then((name) => link(`#/member/${it.plan}/${it.member}`, name))),
     datesOf(it.from, it.until),
   ]);
   return card(planName(me, paper), covers.length ? list : faint(t("This plan has no members yet.")));

@@ -53,7 +53,7 @@ export async function page(me) {
             )
           : faint(t("No claims have been settled yet.")),
       ),
-      faint(t("Only plans whose file is on this device are included.")),
+      faint(t("Only plans that you have created or imported are included.")),
     ],
   };
 }

@@ -5,7 +5,7 @@ import { unlessAbsent } from "../../../../../sdk/javascript/src/health/refusals.
 import { circlesOf, enter, keepPlan, loadPlans, planName, savePlan, serviceCode } from "../../circles.js";
 import { billedMoney, datesOf, serviceName } from "../../claim.js";
 import { UNITS_MAX } from "../../claims/bill-form.js";
-import { desksOf } from "../../claims/desks.js";
+import { desksOf, memberName } from "../../claims/desks.js";
 import { filled, h } from "../../dom.js";
 import { amount, amountField, button, choice, countField, field, fileField, fileText, form } from "../../forms.js";
 import { actions, card, empty, facts, faint, folded, table } from "../../parts.js";
@@ -28,9 +28,9 @@ export async function page(me) {
     title: t("Plans"),
     content: [
       card(
-        t("On this device"),
+        t("Your plans"),
         planTable(me, plans),
-        faint(t("Keep the file of each plan. You need it to process claims.")),
+        faint(t("Your account keeps these plans, encrypted. Keep their files too: each colleague imports them once.")),
       ),
       plans.length > 0 && folded(t("Review a prior authorisation request"), answering(me)),
       folded(
@@ -47,7 +47,7 @@ export async function page(me) {
 /** @param {Session} me @param {Paper[]} plans */
 function planTable(me, plans) {
   if (!plans.length)
-    return empty("shield", t("No plans on this device"), t("Create a plan, or import the file of an existing one."));
+    return empty("shield", t("No plans yet"), t("Create a plan, or import the file of an existing one."));
   return table(
     t("Plans"),
     [t("Plan"), t("Annual deductible"), t("Coinsurance (%)"), t("Payment method"), t("Plan file")],
@@ -146,7 +146,7 @@ async function findRequest(me, id) {
     );
     if (details) return { desk, details };
   }
-  throw new Mistake(t("The patient in this request is not in any plan on this device. Import the latest plan file."));
+  throw new Mistake(t("The patient in this request is not in any of your plans. Import the latest plan file."));
 }
 
 /** @param {Session} me @param {ReturnType<typeof readRequests>[0]} request */
@@ -161,7 +161,7 @@ async function requestOf(me, request) {
   ];
   return [
     facts([
-      [t("Patient"), me.nameOf(details.patient)],
+      [t("Patient"), await memberName(me, desk.paper.plan.id, details.patient)],
       [t("Service"), serviceName(request.code)],
       [t("First day"), datesOf(details.from)],
     ]),
