@@ -7,6 +7,8 @@ import { newUser } from "../people.js";
 import { fund, upload } from "./cast.js";
 
 const PROTOCOL = "Synthetic protocol: how long patients wait.";
+/** Larger than one value of the private store. */
+const PADDED = PROTOCOL.padEnd(600_000);
 const TITLE = "Synthetic study of sleep after knee surgery";
 const PURPOSE = "We want to learn whether waiting for surgery affects sleep.";
 const USERS = [
@@ -30,24 +32,34 @@ async function approve({ stage, lead, board }) {
   const fields = {
     title: stage.secret(TITLE),
     description,
-    protocol: upload(PROTOCOL),
+    protocol: upload(PADDED),
     ethics: { label: "HospitalA" },
   };
-  const sheet = await lead.submit("New study", fields, "Submit for approval", "saved");
+  const submission = await lead.submit("New study", fields, "Submit for approval", "saved");
+  const sheet = await lead.saved("Download information sheet");
   await board.go("#/");
   await board.fill({ sheet: upload(`${sheet.buffer}`.replace("knee", "hip")) });
   await board.click("Import sheet");
   await board.sees("does not match any of these studies");
-  await board.misses(/^Approve$/);
-  await board.fill({ sheet });
+  await board.fill({
+    sheet: upload(JSON.stringify({ ...JSON.parse(submission.buffer), protocolFile: btoa("Other") })),
+  });
   await board.click("Import sheet");
-  await board.submit("Verify the protocol", { protocol: upload("Another protocol") }, "Compare");
-  await board.sees(TITLE, PURPOSE, "This is not the protocol");
-  await board.fill({ protocol: upload(PROTOCOL) });
-  await board.click("Compare");
-  await board.sees("This is the protocol");
-  await board.shot("study-review");
+  await board.sees("This is not the protocol");
+  await board.misses(/^Approve$/);
+  await board.fill({ sheet: submission });
+  await board.click("Import sheet");
+  const elsewhere = await stage.visitor("study-board");
+  await elsewhere.unfold("Read the protocol");
+  await elsewhere.sees(TITLE, PURPOSE, PROTOCOL, "This is the protocol");
+  await elsewhere.shot("study-review");
+  await elsewhere.page.context().close();
   await board.click("Approve");
+  await board.submit("Read the protocol", { protocol: upload("Another protocol") }, "Open");
+  await board.sees("This is not the protocol");
+  await board.fill({ protocol: upload(PADDED) });
+  await board.click("Open");
+  await board.sees(PROTOCOL, "This is the protocol");
   return sheet;
 }
 

@@ -1,15 +1,15 @@
 // Studies as researchers run them and ethics boards review them.
 
-import { filled, h } from "../dom.js";
-import { button, fileField, form } from "../forms.js";
-import { actions, callout, card, deferred, empty, facts, folded, link, onDemand, row, rows, tag } from "../parts.js";
+import { h } from "../dom.js";
+import { button } from "../forms.js";
+import { actions, card, deferred, empty, facts, folded, link, onDemand, row, rows, tag } from "../parts.js";
 import { all } from "../sdk.js";
 import { go } from "../shell.js";
-import { protocolHash, publishing } from "../studies/publishing.js";
+import { dropProtocol, keepProtocol, protocolView } from "../studies/protocol.js";
+import { publishing } from "../studies/publishing.js";
 import { downloadSheet, lacksSheet, saveSheet, sheetForm, withSavedSheets } from "../studies/sheet.js";
 import { studyCard } from "../studies/view.js";
 import { moment, t } from "../texts.js";
-import { Mistake } from "../trouble.js";
 
 /** @import { Session } from "../session.js" */
 /** @import { Described } from "../studies/sheet.js" */
@@ -32,7 +32,11 @@ export async function page(me) {
       studies.some(lacksSheet) &&
         card(
           t("Import an information sheet"),
-          sheetForm(own, (it) => saveSheet(me, it).then(() => go())),
+          sheetForm(own, async (sheet, protocol) => {
+            if (protocol && !isResearcher) await keepProtocol(me, sheet, protocol);
+            await saveSheet(me, sheet);
+            go();
+          }),
         ),
       isResearcher && folded(t("New study"), publishing(me)),
     ],
@@ -48,12 +52,19 @@ function statusOf(me, { status, until }) {
 
 /** @param {Session} me @param {Described} study */
 function reviewing(me, study) {
-  const decide = (/** @type {"permit" | "deny"} */ decision) => () =>
-    me.contracts.research.approve(study.id, decision).then(() => go(t("Your decision was recorded.")));
+  const { sheet } = study;
+  const decide = (/** @type {"permit" | "deny"} */ decision) => async () => {
+    await me.contracts.research.approve(study.id, decision);
+    if (sheet) await dropProtocol(me, sheet).catch(() => {});
+    go(t("Your decision was recorded."));
+  };
   const suspend = () => me.contracts.research.suspend(study.id).then(() => go(t("Your decision was recorded.")));
   const sure = t("This decision is final. Continue?");
   return [
-    !lacksSheet(study) && onDemand(t("Verify the protocol"), () => protocolCheck(study)),
+    !lacksSheet(study) &&
+      onDemand(t("Read the protocol"), () =>
+        sheet ? deferred(protocolView(me, sheet)) : facts([["SHA-256", h("code", {}, study.protocol)]]),
+      ),
     study.status === "proposed" &&
       me.now() < study.until &&
       actions(
@@ -68,19 +79,6 @@ function reviewing(me, study) {
         }),
       ),
   ];
-}
-
-/** @param {Described} study */
-function protocolCheck({ sheet, protocol }) {
-  if (!sheet) return facts([["SHA-256", h("code", {}, protocol)]]);
-  const result = h("div", { role: "status" });
-  const check = async (/** @type {import("../forms.js").Typed} */ typed) => {
-    filled(result);
-    if ((await protocolHash(typed)) !== sheet.protocol)
-      throw new Mistake(t("This is not the protocol that was submitted."));
-    filled(result, callout("good", t("This is the protocol that was submitted.")));
-  };
-  return form([fileField(t("Study protocol"), "protocol"), result], t("Compare"), check, sheet.title);
 }
 
 /** @param {Session} me @param {Described} study */

@@ -1,13 +1,12 @@
 // The form with which a researcher submits a study to an ethics board.
 
-import { bytesOf } from "../chart.js";
 import { amount, amountField, choice, countField, field, fileField, form, lines } from "../forms.js";
 import { faint } from "../parts.js";
-import { hex, sha256 } from "../sdk.js";
 import { go } from "../shell.js";
 import { t } from "../texts.js";
 import { Mistake } from "../trouble.js";
-import { commitmentOf, DESCRIPTION_MAX, downloadSheet, newSheet, saveSheet, TITLE_MAX } from "./sheet.js";
+import { downloadSubmission, protocolHash, protocolIn } from "./protocol.js";
+import { commitmentOf, DESCRIPTION_MAX, newSheet, saveSheet, TITLE_MAX } from "./sheet.js";
 
 /** @import { Typed } from "../forms.js" */
 /** @import { Session } from "../session.js" */
@@ -17,12 +16,6 @@ const DAY_SECONDS = 86_400;
 const [PLACES_MAX, DAYS_MAX] = [500, 3650];
 /** "Health, medical or biomedical research" in the Data Use Ontology. */
 const HEALTH_RESEARCH = "DUO:0000006";
-
-/** The SHA-256 of the file in the field "protocol". @param {Typed} typed */
-export async function protocolHash(typed) {
-  const file = typed.file("protocol");
-  return file ? hex(await sha256([await bytesOf(file)])) : "";
-}
 
 /** @param {Session} me */
 export function publishing(me) {
@@ -43,7 +36,8 @@ export function publishing(me) {
 
 /** @param {Session} me @param {Typed} typed */
 async function publish(me, typed) {
-  const sheet = newSheet(typed.text("title"), typed.text("description"), await protocolHash(typed));
+  const file = await protocolIn(typed);
+  const sheet = newSheet(typed.text("title"), typed.text("description"), await protocolHash(file));
   if (!sheet) throw new Mistake(t("Enter a title and a description in plain text."));
   const [protocol, reward] = [await commitmentOf(sheet), amount(typed.text("reward"))];
   // Saved first, because nobody can approve a study whose sheet is lost.
@@ -58,10 +52,10 @@ async function publish(me, typed) {
     until: me.now() + DAY_SECONDS * Number(typed.text("days")),
     use: { purpose: HEALTH_RESEARCH, keeps: [] },
   });
-  downloadSheet(sheet);
+  downloadSubmission(sheet, file);
   go(
     t(
-      "Study submitted. Send the downloaded information sheet and your protocol to the ethics board. Recruiting clinicians need the sheet too.",
+      "Study submitted. Send the downloaded file to the ethics board. It includes a protocol of up to 4 MB. Recruiting clinicians need only the information sheet.",
     ),
   );
 }

@@ -70,18 +70,19 @@ export const saveSheet = (me, sheet) =>
 export const downloadSheet = (sheet) =>
   download(`information-sheet-${sheet.salt.slice(0, 8)}.json`, JSON.stringify(sheet, null, 2));
 
-/** @param {Study[]} studies @param {(sheet: Sheet) => Promise<unknown>} keep */
+/** @param {Study[]} studies @param {(sheet: Sheet, protocol: string) => Promise<unknown>} keep `protocol` is in base64, or empty */
 export function sheetForm(studies, keep) {
   const fields = [
     faint(t("The research team provides this file. It is checked against the study, so its text cannot be changed.")),
     fileField(t("Information sheet"), "sheet"),
   ];
   return form(fields, t("Import sheet"), async (typed) => {
-    const sheet = (await described(studies, [jsonIn(await fileText(typed, "sheet"))])).find((it) => it.sheet)?.sheet;
+    const file = jsonIn(await fileText(typed, "sheet"));
+    const sheet = (await described(studies, [file])).find((it) => it.sheet)?.sheet;
     if (!sheet)
       throw new Mistake(
         t("This file does not match any of these studies. Ask the research team for the original information sheet."),
       );
-    await keep(sheet);
+    await keep(sheet, text(object(file).protocolFile));
   });
 }
