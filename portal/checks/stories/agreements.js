@@ -14,6 +14,8 @@ export async function money({ alice, doctor, registrar, second }) {
     await second.sees("Proposal approved.");
     await registrar.go("#/");
   };
+  await alice.misses("Wallet");
+  await (await alice.go("#/visits/request")).misses(/\bCARE\b/);
   await agreed("Set up payments", {}, /maximum supply to 10,000,000\.00\sCARE/);
   for (const [who, fields, amount] of [
     [alice, { to: await numberOf(alice), amount: "100" }, /100\.00\sCARE/],
@@ -23,6 +25,7 @@ export async function money({ alice, doctor, registrar, second }) {
     await agreed("Issue funds", fields, amount);
     await who.go("#/money");
     await who.sees(amount);
+    await (await who.go("#/")).sees(/^Wallet$/);
   }
 }
 

@@ -35,6 +35,7 @@ export async function recovery(stage) {
     { patient: old.id, kept: await numberOf(patient), evidence },
     "Link the accounts",
   );
+  await witness.sees("The accounts are linked.");
   await (await patient.go("#/recover")).sees("Your earlier records are now in this account.");
   await patient.misses("stay locked");
   await (await patient.click("Open my chart")).sees("Penicillin");

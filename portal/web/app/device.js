@@ -22,6 +22,7 @@ import { base64, joined, NONCE_BYTES, unbase64 } from "./sdk.js";
  * @property {boolean} joined whether they signed up at the portal, which then renews their certificate
  * @property {DeviceId & { secret: string }} [device] absent after `portal open`, and in browsers that an earlier release signed in
  * @property {boolean} [hasUnsavedPhrase] as last seen, so that signing out can warn without the portal
+ * @property {boolean} [usesToken] whether the consortium is known to have set up CARE
  * @property {boolean} stays whether this is their own device
  * @property {Record<string, { name: string, record: string }>} [names] of patients, each with the record that it was read from
  */

@@ -15,6 +15,8 @@ import { told } from "./trouble.js";
 let asked = 0;
 /** The shared link with which the page was opened. It holds a key, so it is taken out of the address at once. */
 let sharedLink = "";
+/** The sessions that have asked whether the consortium uses CARE. */
+const askedForToken = new WeakSet();
 
 /** @param {Child} [said] */
 async function show(said) {
@@ -53,6 +55,14 @@ async function pageOf([name, ...parts], turn) {
     const [knownAs, page] = [me.name, await unlessOutage(me, composing, outagePage)];
     // A patient's name is in their records, so the first page may have found it.
     if (turn === asked && me.name !== knownAs) showHeader(me, name);
+    if (routes.money && !me.kept.usesToken && !askedForToken.has(me)) {
+      askedForToken.add(me);
+      // No page waits for the menu's entry "Wallet".
+      me.usesToken().then(
+        (uses) => uses && turn === asked && showHeader(me, name),
+        () => askedForToken.delete(me),
+      );
+    }
     if (globalThis.Notification?.permission === "granted")
       import("./notifications.js").then(({ watch }) => watch(me)).catch(() => {});
     return page;

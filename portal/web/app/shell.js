@@ -31,7 +31,7 @@ function menu(me, here) {
   const routes = routesOf(me.role);
   const current = routes[here]?.under ?? here;
   const links = Object.entries(routes).flatMap(([name, { label, icon: symbol }]) =>
-    label && symbol
+    label && symbol && (name !== "money" || me.kept.usesToken)
       ? h("a", { href: `#/${name}`, "aria-current": name === current && "page" }, icon(symbol), label)
       : [],
   );

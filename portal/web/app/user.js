@@ -123,6 +123,15 @@ export class Session {
   /** @param {string} id */
   isCarer = (id) => this.#carers.has(id);
 
+  /** Whether the consortium has set up CARE. It cannot undo that, so a yes is remembered. */
+  async usesToken() {
+    const unlessNone = (/** @type {{ code?: string }} */ error) =>
+      error.code?.startsWith("CR-CC-") ? undefined : Promise.reject(error);
+    if (!this.kept.usesToken && (await this.contracts.token.settings().catch(unlessNone)))
+      await this.remember({ usesToken: true });
+    return Boolean(this.kept.usesToken);
+  }
+
   knowsNames = () => performance.now() - this.#asked < DIRECTORY_MS;
 
   /** @param {string} id @param {string} [org] */

@@ -15,7 +15,8 @@ import { moment, money, t } from "../texts.js";
 /** @param {Session} me */
 export async function page(me) {
   const { token } = me.contracts;
-  await me.learnNames();
+  const [usesToken] = await Promise.all([me.usesToken(), me.learnNames()]);
+  if (!usesToken) return { title: t("Wallet"), content: [faint(t("Payments are not made through Carecord here."))] };
   const [balance, entries] = await Promise.all([token.balanceOf(me.id, "CARE"), all(token.statement, "CARE")]);
   const inCircles = (await Promise.all(circlesOf(me).map((it) => ifEntered(circleRows(me, it))))).flat();
   const sending = form(

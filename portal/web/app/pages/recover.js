@@ -46,7 +46,7 @@ const start = () =>
 
 /** @param {Session} me */
 async function progress(me) {
-  if ((await accountOf(me, me.id))?.duplicates.length) {
+  if ((await accountOf(me, me.id))?.wasLinked) {
     const count = (await me.person.records.reclaimKeys(me.id)).length;
     return [
       callout("good", t("Your earlier records are now in this account.")),

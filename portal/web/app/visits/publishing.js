@@ -33,7 +33,12 @@ const ROOM = "{room}";
 
 /** @param {Session} me */
 export async function timesPage(me) {
-  const [free, locations, hasChoice] = await Promise.all([freeSlots(me, me.id), ownLocations(me), hasOwnPool(me)]);
+  const [free, locations, hasChoice] = await Promise.all([
+    freeSlots(me, me.id),
+    ownLocations(me),
+    hasOwnPool(me),
+    me.usesToken(),
+  ]);
   const known = Object.entries(locations);
   const slotRow = (/** @type {FreeSlot} */ { slot, offer }) =>
     row(
@@ -113,7 +118,7 @@ function hoursForm(me, locations, rate, hasChoice) {
       field(t("Start time"), "from", { type: "time", value: "09:00" }),
       field(t("End time"), "until", { type: "time", value: "12:00" }),
       countField(t("Minutes per visit"), "minutes", 30, 5, MINUTES_A_DAY),
-      amountField(t("Fee per minute (CARE)"), "rate", (rate / 100).toFixed(2)),
+      me.kept.usesToken && amountField(t("Fee per minute (CARE)"), "rate", (rate / 100).toFixed(2)),
     ),
     hasChoice &&
       box(
@@ -126,7 +131,7 @@ function hoursForm(me, locations, rate, hasChoice) {
     faint(t("Times are in your time zone ({zone}).", { zone: TIME_ZONE })),
   ];
   return form(fields, t("Publish"), async (typed) => {
-    const offer = { location: typed.text("location"), rate: Number(amount(typed.text("rate"))) };
+    const offer = { location: typed.text("location"), rate: Number(amount(typed.text("rate") || "0")) };
     const slots = typedSlots(me, typed).map((it) => ({ ...it, id: randomId(), mode: locations[offer.location].mode }));
     await ensureProfile(me, offer.rate);
     await offerSlots(me, slots, offer, typed.has("shared")).catch(

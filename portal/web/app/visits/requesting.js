@@ -15,6 +15,7 @@ import { hasOwnPool } from "./pools.js";
 
 const WITHIN_SECONDS = 14 * 86_400;
 const MINUTES = 20;
+const BUDGET = "20";
 
 /** @param {Session} me */
 export async function requestPage(me) {
@@ -27,7 +28,7 @@ export async function requestPage(me) {
     choice(t("Specialty"), "specialty", Object.entries(SPECIALTIES)),
     choice(t("How soon do you need the visit?"), "urgency", Object.entries(URGENCIES).slice(1), "3"),
     choice(t("Type of visit"), "mode", Object.entries(MODES)),
-    amountField(t("Maximum fee (CARE)"), "budget", "20"),
+    (await me.usesToken()) && amountField(t("Maximum fee (CARE)"), "budget", BUDGET),
     (await hasOwnPool(me)) &&
       box(
         t(
@@ -64,7 +65,7 @@ async function request(me, typed) {
         languages: [...new Set([document.documentElement.lang, "en"])],
         mode: /** @type {AppointmentsTerms["mode"]} */ (typed.text("mode")),
         minutes: MINUTES,
-        pay: { budget: Number(amount(typed.text("budget"))) },
+        pay: { budget: Number(amount(typed.text("budget") || BUDGET)) },
         prefs: [],
         reach: [],
       },

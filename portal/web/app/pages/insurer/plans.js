@@ -22,7 +22,7 @@ const AUTHORISED_DAYS = 90;
 
 /** @param {Session} me */
 export async function page(me) {
-  await me.learnNames();
+  await Promise.all([me.learnNames(), me.usesToken()]);
   const plans = me.kept.plans ?? [];
   return {
     title: t("Plans"),
@@ -81,7 +81,7 @@ function making(me) {
       ["EUR", "EUR"],
     ]),
     choice(t("Payment method"), "method", [
-      ["CARE", "CARE"],
+      ...(me.kept.usesToken ? [/** @type {[string, string]} */ (["CARE", "CARE"])] : []),
       ["bank", t("Bank transfer")],
     ]),
     countField(t("Coinsurance (%)"), "share", 20, 0, 100),

@@ -16,9 +16,7 @@ import { Mistake } from "../../trouble.js";
 
 /** @param {Session} me */
 export async function fundingForms(me) {
-  const isSetUp = await me.contracts.token
-    .settings()
-    .then(Boolean, (error) => (error.code?.startsWith("CR-CC-") ? false : Promise.reject(error)));
+  const isSetUp = await me.usesToken();
   return [
     isSetUp ? folded(t("Issue funds"), issuing(me)) : folded(t("Set up payments"), settingUp(me)),
     folded(t("Review a proposal"), reviewing(me)),
