@@ -5,6 +5,7 @@ import { atPlan, explanation, listClaims, readPlans } from "../../../sdk/javascr
 import { randomId } from "../../../sdk/javascript/src/index.js";
 import { amountsOn } from "../claims-clerk.js";
 import { newUser } from "../people.js";
+import { scan } from "../scan.js";
 import { fund, seesRow } from "./cast.js";
 
 const [VISIT, TEST, SURGERY] = ["185349003", "43396009", "232717009"];
@@ -27,7 +28,19 @@ export async function claims(stage) {
   await cast.patient.submit("Connect your insurer", { who: { label: "Insurer" } }, "Give access");
   await cast.patient.sees("Your insurer now has access.", "No insurance cover is recorded");
   cast.paper = await enrol(cast);
-  for (const step of [decide, settle, bills, correct, holdAndDeny, instalments, appeal, invoice, byBank, endCover])
+  for (const step of [
+    decide,
+    settle,
+    bills,
+    correct,
+    holdAndDeny,
+    instalments,
+    appeal,
+    invoice,
+    byBank,
+    endCover,
+    paying,
+  ])
     await step(cast);
 }
 
@@ -277,6 +290,36 @@ async function byBank(cast) {
   await clerk.shot("bank-transfer");
   await clerk.click("Record and close");
   await seesRow(await clerk.go("#/payments"), "ACH-77", "80.00");
+}
+
+/** A bill in euros. The portal's answer is given a `billing` section, because the demo configures none. */
+async function paying(cast) {
+  const { stage, clerk, doctor } = cast;
+  const sdk = { patient: await newUser(stage, "billing-payer") };
+  const { plan } = await newPlan({ ...cast, sdk }, { billed: { label: "EUR" }, method: { label: "Bank transfer" } });
+  const patient = await (await stage.visitor("billing-payer")).go("#/insurance");
+  await patient.submit("Connect your insurer", { who: { label: "Insurer" } }, "Give access");
+  await (await clerk.go("#/members")).submit("Enrol a patient", { id: sdk.patient.id, from: inDays(-1) }, "Enrol");
+  await doctor.go(`#/billing/${sdk.patient.id}/${plan.id}`);
+  await doctor.fill({ number: "F", "code-1": VISIT, "charge-1": "260", "day-1": inDays(0) });
+  await doctor.click("Submit claim");
+  await (await atInsurer(cast, "F")).click("Approve");
+  await (await patient.go("#/insurance")).click("How to pay");
+  await patient.sees("Ask HospitalA for its bank details.");
+  const billing = { payee: "Klinikum Beispiel", iban: "DE89370400440532013000", link: "https://pay.hospital.example/" };
+  await patient.page.route("**/api/network", async (route) =>
+    route.fulfill({ json: { ...(await (await route.fetch()).json()), billing } }),
+  );
+  await patient.page.goto("about:blank");
+  await patient.page.goto((await stage.net.run("portal", "open", "--as", "billing-payer")).link);
+  await patient.sees("You owe");
+  await (await patient.go("#/insurance")).click("How to pay");
+  await patient.sees("DE89 3704 0044 0532 0130 00", "Pay online at pay.hospital.example");
+  assert.match(
+    await scan(await patient.page.locator(".payment-code").screenshot()),
+    /^BCD\n.*\nEUR52\.00\n\n\nClaim F$/s,
+  );
+  await patient.shot("how-to-pay");
 }
 
 async function endCover(cast) {

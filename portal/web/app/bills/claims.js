@@ -33,7 +33,10 @@ export function claimTable(me, bills) {
       [stateOf(bill, explanation), why && small(why)],
       explanation ? billedMoney(explanation.totals.submitted, explanation.currency) : unknown(),
       insurerPaid(bill),
-      owed(me, bill),
+      [
+        owed(me, bill),
+        (balanceOf(bill)?.amount ?? 0) > 0 && h("p", {}, link(`#/bill/${claim.id}`, t("How to pay"))),
+      ].flat(),
     ];
   });
 }

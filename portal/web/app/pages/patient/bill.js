@@ -1,6 +1,7 @@
 // One claim, line by line: billed, insurer paid, you owe, and why.
 
 import { linesOf, owed, unreadable } from "../../bills/claims.js";
+import { howToPay } from "../../bills/paying.js";
 import { billsOf } from "../../bills.js";
 import { claimName, isFinal, serviceNames } from "../../claim.js";
 import { claimFacts, historyCard, lineTable } from "../../claims/explanation.js";
@@ -35,6 +36,7 @@ export async function page(me, id) {
               faint(help),
             ),
             isFinal(bill) && card(t("Left to pay"), h("div", { class: "long-table" }, owed(me, bill))),
+            howToPay(me, bill),
             historyCard(me, explanation),
           ]
         : callout("warn", t("The amounts of this claim are not available here. Ask the insurer for them.")),

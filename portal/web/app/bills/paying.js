@@ -1,0 +1,48 @@
+// How a patient pays the hospital. The details come from the configuration of that hospital's own portal.
+
+import { qr } from "../../../../sdk/javascript/src/formats/qr.js";
+import { balanceOf } from "../bills.js";
+import { billedMoney, claimName } from "../claim.js";
+import { h } from "../dom.js";
+import { actions, card, facts, faint } from "../parts.js";
+import { qrImage } from "../qr.js";
+import { t } from "../texts.js";
+import { httpsLink } from "../visits/locations.js";
+import { ibanOf, transferCode } from "./transfer.js";
+
+/** Nothing unless something is left to pay. @param {import("../session.js").Session} me @param {import("../bills.js").Bill} bill */
+export function howToPay(me, bill) {
+  const [balance, { claim, explanation }, { network }] = [balanceOf(bill), bill, me.portal];
+  if (!balance || balance.amount <= 0) return undefined;
+  const billing = claim.provider === network.organisation ? network.billing : undefined;
+  const [reference, iban, url] = [claimName(claim, explanation), ibanOf(billing?.iban), httpsLink(billing?.link ?? "")];
+  const code = billing && transferCode(billing, balance, reference);
+  const modules = code && qr(code, "M");
+  return card(
+    t("How to pay"),
+    url &&
+      actions(
+        h(
+          "a",
+          { class: "button main", href: url.href, target: "_blank", rel: "noopener noreferrer" },
+          t("Pay online at {host}", { host: url.host }),
+        ),
+      ),
+    facts([
+      [t("Payee"), billing?.payee ?? me.organisation(claim.provider)],
+      ["IBAN", iban?.replace(/.{4}(?!$)/g, "$& ")],
+      ["BIC", iban && billing?.bic],
+      [t("Bank account"), billing?.account],
+      [t("Amount"), billedMoney(balance.amount, balance.currency)],
+      [t("Payment reference"), reference],
+    ]),
+    modules && [
+      h("div", { class: "payment-code" }, qrImage(modules, t("Payment QR code"))),
+      faint(t("Scan this code with your banking app.")),
+    ],
+    !iban &&
+      !billing?.account &&
+      !url &&
+      faint(t("Ask {organisation} for its bank details.", { organisation: me.organisation(claim.provider) })),
+  );
+}
