@@ -145,14 +145,14 @@ async function settle({ sdk, patient, doctor, clerk }) {
 async function bills(cast) {
   const { stage, sdk, patient, doctor } = cast;
   await owes(patient, ["910.00 USD"], false);
-  await seesRow(patient, "Applied to deductible", VISIT, /60\.00.USD0\.00.USD60\.00/);
+  await seesRow(patient, "Applied to deductible", "Check-up", /60\.00.USD0\.00.USD60\.00/);
   await seesRow(patient, "Denied", "No prior authorisation", /USD0\.00.USD0\.00.USD900\.00.USD written off/);
   await seesRow(patient, "Paid by insurer", /4,090\.00.USD3,240\.00.USD850\.00/);
   assert.equal(await patient.page.getByText(/Paid/).count(), 1);
   await patient.click("I have paid this", "Applied to deductible");
   await patient.sees("You noted a payment of");
   await (await stage.visitor("billing-patient")).sees(/You owe 850\.00.USD/);
-  await patient.page.locator("tr", { hasText: "Paid by insurer" }).getByRole("link").click();
+  await patient.page.locator("tr", { hasText: "Paid by insurer" }).getByRole("link").first().click();
   const shown = await amountsOn(await patient.settled());
   assert.deepEqual(
     shown.lines.map((it) => [it.submitted, it.insurer, it.patient, `${it.reasons}`]),

@@ -36,6 +36,7 @@ async function booking({ stage, mia, kid, name, doc, parent, doctor }) {
   const start = 3600 * (Math.floor(Date.now() / 3_600_000) + 48);
   const slots = [0, 3600].map((it) => ({ id: randomId(), start: start + it, end: start + it + 900, mode: "phone" }));
   const offer = (person) => person.contracts.appointments.offerSlots(slots, { rate: 10 });
+  await doc.person.contracts.appointments.setProfile({ dailyCap: 600, inNetwork: [], languages: ["en"], rate: 10 });
   await fund(stage, mia.person, 1000);
   // A guardian books for a patient of a home channel only in the hospital's own pool.
   if (await kid.forPatient(kid.id, async (it) => it.gateway.home)) {

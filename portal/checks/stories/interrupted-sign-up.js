@@ -43,7 +43,7 @@ export async function interruptedSignUp(stage) {
   await visitor.click("Continue");
   assert.deepEqual(await wordsOn(visitor), words);
   await reload(visitor, "Step 3 of 3");
-  await proceed(visitor);
+  await page.locator("[name=name]").press("Enter");
   await visitor.sees("Write down your recovery phrase first");
   await confirmWords(
     visitor,

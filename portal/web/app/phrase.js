@@ -16,8 +16,9 @@ const ASKED = [2, 6, 10];
 /** Part of a form: first the words, and then a question about three of them. @param {string[]} words */
 export function phraseFields(words) {
   const place = h("div", { class: "stack", tabindex: -1 });
+  /** @returns {HTMLElement} */
   const turn = (/** @type {string} */ verb, /** @type {() => HTMLElement} */ next) =>
-    actions(h("button", { type: "button", click: () => next().focus() }, verb));
+    actions(h("button", { type: "button", class: next === asking && "main", click: () => next().focus() }, verb));
   const wordField = (/** @type {number} */ at) =>
     field(t("Word {number}", { number: at + 1 }), `word${at}`, { autocapitalize: "none", spellcheck: "false" });
   const asking = () =>

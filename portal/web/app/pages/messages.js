@@ -88,6 +88,7 @@ function overview(me, conversations, unread) {
 
 /** @param {Session} me @param {Conversation} conversation @param {Listed[]} unread */
 function thread(me, conversation, unread) {
+  const state = refillTag(me, conversation);
   const bubble = (/** @type {Message} */ message) => {
     const { record } = message;
     return h(
@@ -108,7 +109,7 @@ function thread(me, conversation, unread) {
   };
   return card(
     subjectOf(conversation),
-    refillTag(me, conversation),
+    state && h("p", {}, state),
     h("ol", { class: "thread" }, conversation.messages.map(bubble)),
   );
 }
