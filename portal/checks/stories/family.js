@@ -72,8 +72,13 @@ async function booking({ stage, mia, kid, name, doc, parent, doctor }) {
 
 async function writing({ stage, kid, name, doc, parent, doctor }) {
   const [question, answer] = ["May he go swimming?", "Not this week."].map((it) => stage.secret(it));
-  await share(kid, doc);
-  await (await parent.go(`#/family/${kid.id}`)).click("Their messages");
+  await (await parent.go(`#/messages/${kid.id}`)).sees("No clinician has access");
+  await (await parent.click("Documents and sharing")).unfold("Share with a clinician");
+  await parent.page.getByLabel("Search by name").fill(doc.login);
+  await parent.fill({ who: { label: `${doc.login} (HospitalA)` } });
+  await (await parent.click("Give access")).sees("Access granted.");
+  await (await doctor.go(`#/patient/${kid.id}/documents`)).sees("Child health booklet");
+  await parent.click("Their messages");
   await parent.sees(`Messages for ${name}`);
   await parent.fill({ subject: "Swimming", text: question });
   await parent.click("Send");
@@ -81,7 +86,8 @@ async function writing({ stage, kid, name, doc, parent, doctor }) {
   await doctor.click("Reply");
   await doctor.fill({ text: answer });
   await doctor.click("Send");
-  await (await parent.go(`#/messages/${kid.id}`)).sees("1 unread");
+  await (await parent.go("#/")).sees("1 unread");
+  await parent.click(`Messages for ${name}`);
   await (await parent.click("Swimming")).sees(answer);
   await parent.shot("child-messages");
 }

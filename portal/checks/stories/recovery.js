@@ -29,7 +29,7 @@ export async function recovery(stage) {
   const officer = await (await stage.visitor("recovery-officer")).go(`#/file/${old.id}`);
   await officer.submit("Link this duplicate", { kept, evidence }, "Link the accounts");
   await (await patient.click("Check again")).sees("have not been moved yet");
-  const witness = await (await stage.visitor("registrar-insurer")).go("#/together");
+  const witness = await (await stage.visitor("registrar-b")).go("#/together");
   await witness.submit(
     "duplicate account",
     { patient: old.id, kept: await numberOf(patient), evidence },

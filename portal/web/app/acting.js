@@ -6,6 +6,7 @@ import { t } from "./texts.js";
 import { Mistake } from "./trouble.js";
 
 /** @import { Call } from "../../../sdk/javascript/src/proposal.js" */
+/** @import { Guardian } from "./model.js" */
 /** @import { Session } from "./session.js" */
 
 /** The contracts as `patient` would call them. @param {Session} me @param {string} patient the user or their ward */
@@ -23,3 +24,7 @@ export function contractsFor(me, patient) {
     },
   });
 }
+
+/** Booking and sharing draw ids at random, so a second guardian could not repeat the call. @param {Guardian | undefined} guardianship @param {Guardian["powers"]} powers */
+export const actsAlone = (guardianship, ...powers) =>
+  guardianship && !guardianship.jointly && powers.every((it) => guardianship.powers.includes(it));

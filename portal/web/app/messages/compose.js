@@ -29,7 +29,10 @@ export async function composer(me, patient, conversation) {
     .map((id) => apart(me.nameOf(id)))
     .join(", ");
   if (patient !== me.id && readers.every(me.isCarer) && me.role === "patient")
-    return faint(t("No clinician has access to this chart, so nobody would answer a message."));
+    return [
+      faint(t("No clinician has access to this chart, so nobody would answer a message.")),
+      actions(buttonLink(`#/family/${patient}`, t("Documents and sharing"))),
+    ];
   if (readers.every(me.isCarer) && patient === me.id)
     return [faint(noReaders()), actions(buttonLink("#/sharing", t("Share your chart")))];
   const partners = conversation?.messages.map((it) => it.to ?? it.record.author).reverse() ?? [];

@@ -22,6 +22,9 @@ export async function page(me, patient = me.id, id) {
   const address = location.hash;
   const isCarer = me.role === "patient" && patient !== me.id;
   const [chart] = await Promise.all([chartOf(me, patient), isCarer && me.learnLabels()]);
+  // Home looks for replies only in the charts of people who have a label.
+  if (isCarer && me.kept.names?.[patient]?.name && !me.labels[patient])
+    await me.saveLabel(patient, me.nameOf(patient)).catch(() => {});
   const { messages, others, unknown } = await sortOut(me, chart);
   const [opened, unread] = await Promise.all([
     openMessages(me, messages),

@@ -124,16 +124,20 @@ function times(me, { patient, doctor, base }, free) {
 /** @param {Session} me @param {string} patient @param {FreeSlot} free @param {Visit} [old] the visit that it replaces */
 async function confirmation(me, patient, { slot, offer }, old) {
   const [rate, request] = [offer?.rate ?? 0, { id: randomId(), patient }];
-  const booking = form(reasonFields(), old ? t("Move to this time") : t("Book this visit"), async (typed) => {
-    const outcome = await book(me, request, slot, typed.text("reason"));
-    const ending =
-      old &&
-      (await cancelVisit(me, old).then(
-        () => t("The earlier visit is cancelled."),
-        () => t("The earlier visit could not be cancelled. Please cancel it below."),
-      ));
-    go([outcome, ending && ` ${ending}`], visitsAddress(me, patient));
-  });
+  const booking = form(
+    reasonFields(patient === me.id),
+    old ? t("Move to this time") : t("Book this visit"),
+    async (typed) => {
+      const outcome = await book(me, request, slot, typed.text("reason"));
+      const ending =
+        old &&
+        (await cancelVisit(me, old).then(
+          () => t("The earlier visit is cancelled."),
+          () => t("The earlier visit could not be cancelled. Please cancel it below."),
+        ));
+      go([outcome, ending && ` ${ending}`], visitsAddress(me, patient));
+    },
+  );
   if (pending.patient === patient && pending.doctor === slot.practitioner)
     booking.querySelector("textarea")?.append(pending.reason);
   const where =

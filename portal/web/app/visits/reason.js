@@ -27,16 +27,20 @@ const SHARED_SECONDS = 7 * 86_400;
 /** Reasons that could not be stored, by request id. @type {Map<string, string>} */
 const unsent = new Map();
 
-/** @param {string} [request] whose unsent reason is filled in */
-export function reasonFields(request = "") {
+/** @param {boolean} isOwn or else a ward's @param {string} [request] whose unsent reason is filled in */
+export function reasonFields(isOwn, request = "") {
   const field = lines(t("Reason for the visit"), "reason", { maxlength: REASON_CHARS_MAX });
   field.querySelector("textarea")?.append(unsent.get(request) ?? "");
   return [
     field,
     faint(
-      t(
-        "This doctor can read your name, date of birth and this reason until a week after the visit. People you share your chart with can read it too.",
-      ),
+      !isOwn
+        ? t(
+            "This doctor can read the patient's name and this reason until a week after the visit. So can others with access to the chart.",
+          )
+        : t(
+            "This doctor can read your name, date of birth and this reason until a week after the visit. People you share your chart with can read it too.",
+          ),
     ),
   ];
 }

@@ -96,9 +96,16 @@ export class Consent {
   refer({ id, purposes, until, scope, patient }, to, priority) {
     return this.#me.operationFor(patient, async (me) => {
       const referral = await referOnce(me, { grant: id, to, verbs: ["read"], purposes, until, scope }, priority);
-      return { ...referral, keyless: await handOnReferred(me, referral) };
+      return { ...referral, keyless: await handOnCovered(me, referral.grant, to, purposes[0]) };
     });
   }
+
+  /**
+   * Wraps a ward's keys to the person whom their guardian has just permitted. Returns the records to which the caller has no key.
+   * @param {Grant} grant @param {string} reader
+   */
+  handKeysOnFor = (grant, reader) =>
+    this.#me.operationFor(grant.patient, (me) => handOnCovered(me, grant, reader, "PATRQT"));
 
   /** The priority that `refer` was given. The receiver can read it before accepting. @param {Referral} referral */
   priorityOf = (referral) => priorityOf(this.#me, referral);
@@ -145,18 +152,17 @@ async function revokeInCircles(me, reader, circles) {
   }
 }
 
-/** Returns the records to which the caller has no key: they must not keep the others from the receiver. @param {Caller} me @param {Referral} referral */
-async function handOnReferred(me, { grant, to }) {
-  const [purpose] = grant.purposes;
+/** Returns the records to which the caller has no key: they must not keep the others from the receiver. @param {Caller} me @param {Grant} grant @param {string} to @param {import("./model.js").Purpose} purpose the caller's */
+async function handOnCovered(me, grant, to, purpose) {
   const [receiver, records] = await Promise.all([me.receiver(to), all(me.contracts.records.listForMe, purpose)]);
   const unlessKeyless = (/** @type {unknown} */ error) =>
     error instanceof CarecordError && error.code === "CR-VLT-031" && error.class === "NOT_FOUND"
       ? undefined
       : Promise.reject(error);
-  const keyless = [];
+  const [keyless, referral] = [/** @type {typeof records} */ ([]), grant.parent ? grant.id : undefined];
   for (const record of records.filter((it) => it.owner === grant.patient && inScope(grant, it))) {
-    const opened = await accessToShare(me, record.id, purpose, grant.id).catch(unlessKeyless);
-    if (opened) await storeWraps(me, opened, [await wrap(opened.dataKey, opened.record, receiver)], grant.id);
+    const opened = await accessToShare(me, record.id, purpose, referral).catch(unlessKeyless);
+    if (opened) await storeWraps(me, opened, [await wrap(opened.dataKey, opened.record, receiver)], referral);
     else keyless.push(record);
   }
   return keyless;

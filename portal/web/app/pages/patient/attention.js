@@ -1,5 +1,6 @@
 // What needs a patient's attention. Each part loads by itself, and says so if it could not.
 
+import { grouped } from "../../../../../sdk/javascript/src/health/chart.js";
 import { isBlockOn } from "../../../../../sdk/javascript/src/health/consent.js";
 import { amountsOwed } from "../../bills.js";
 import { h } from "../../dom.js";
@@ -12,7 +13,7 @@ import { newResults } from "../../health/seen.js";
 import { hideLater } from "../../health/subjects.js";
 import { resultsOf } from "../../health/topics.js";
 import { confirmationNotice } from "../../identity/status.js";
-import { unreadMessages } from "../../messages/unread.js";
+import { markSeen, sortOut, unreadMessages, unseenRecords } from "../../messages/unread.js";
 import { actions, empty, icon, link, panel } from "../../parts.js";
 import { phraseReminder } from "../../phrase.js";
 import { all } from "../../sdk.js";
@@ -40,6 +41,7 @@ const PARTS = [
     async ({ me }) => Promise.all((await all(me.person.agreed.consent.listRequests)).map((it) => request(me, it))),
   ],
   [t("Messages"), messages],
+  [t("Family"), familyMessages],
   [t("Visits"), visit],
   [t("Visits"), hospitalVisits],
   [t("Bills"), bills],
@@ -86,6 +88,19 @@ async function messages({ me, records }) {
   const title = unread.length === 1 ? t("An unread message") : t("{count} unread messages", { count: unread.length });
   return (
     unread.length > 0 && item("message", link("#/messages", title), [...new Set(unread.map((it) => me.authorOf(it)))])
+  );
+}
+
+/** Those in the charts of people for whom the user acts. Only a chart with an unseen record is accessed. @param {Health} health */
+async function familyMessages({ me }) {
+  await me.learnLabels();
+  const records = Object.keys(me.labels).length ? (await me.readable()).filter((it) => me.labels[it.owner]) : [];
+  const { messages, others } = await sortOut(me, await me.withCards(await unseenRecords(me, records)));
+  if (others.length) await markSeen(me, records, others).catch(() => {});
+  return [...grouped(messages, (it) => it.owner)].map(([patient, { length: count }]) =>
+    item("message", link(`#/messages/${patient}`, t("Messages for {name}", { name: me.nameOf(patient) })), [
+      t("{count} unread", { count }),
+    ]),
   );
 }
 

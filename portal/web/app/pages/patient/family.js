@@ -1,6 +1,6 @@
 // The people for whom the user acts as a parent, guardian or carer, and their records.
 
-import { contractsFor } from "../../acting.js";
+import { actsAlone } from "../../acting.js";
 import { addForm, chartOf, oneLine, timeline } from "../../chart.js";
 import { h } from "../../dom.js";
 import { button, field, form } from "../../forms.js";
@@ -8,13 +8,13 @@ import { healthIn } from "../../health/load.js";
 import { patientField, patientFrom } from "../../identity/patient-field.js";
 import { identitiesOf } from "../../identity.js";
 import { actions, callout, deferred, empty, faint, folded, icon, link, panel, row, rows, tiles } from "../../parts.js";
-import { inForce, permissionRow } from "../../permissions.js";
 import { all } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { day, t } from "../../texts.js";
 import { carersPanel, isCarersPermit } from "./carers.js";
+import { permissionsOf } from "./ward-access.js";
 
-/** @import { Grant, Guardian } from "../../model.js" */
+/** @import { Guardian } from "../../model.js" */
 /** @import { Session } from "../../session.js" */
 
 /** @typedef {{ patient: string, until: number, mayWrite: boolean, guardianship?: Guardian }} Ward */
@@ -115,31 +115,6 @@ function wardRow(me, { patient, until, guardianship }) {
   );
 }
 
-/** Calls a function in the ward's name. Returns `false` if it waits for a second guardian. @param {Session} me @param {string} ward @param {string} name @param {string[]} args */
-async function actFor(me, ward, name, ...args) {
-  return (await me.contracts.identity.actFor(ward, { function: name, args })).done;
-}
-
-/** @param {Session} me @param {string} ward */
-async function permissionsOf(me, ward) {
-  const grants = await all(contractsFor(me, ward).consent.listMine);
-  const lasting = inForce(me, grants).filter(({ grantee }) => !("subject" in grantee && grantee.subject === me.id));
-  const ending = {
-    endAccess: (/** @type {string} */ person) => actFor(me, ward, "consent:EndAccess", person),
-    revoke: (/** @type {Grant} */ grant) => actFor(me, ward, "consent:Revoke", grant.id),
-  };
-  return panel(
-    { icon: "shield", title: t("Who else has access") },
-    rows(lasting, (it) => permissionRow(me, it, lasting, ending), t("No one else has been given access.")),
-  );
-}
-
-/** A booking also stores its reason and shares it, and a second guardian could not repeat those calls. @param {Guardian} [guardianship] */
-const mayBook = (guardianship) =>
-  guardianship &&
-  !guardianship.jointly &&
-  /** @type {const} */ (["appointments", "records", "consent"]).every((it) => guardianship.powers.includes(it));
-
 /** @param {Session} me @param {string} ward */
 const naming = (me, ward) =>
   form(
@@ -152,7 +127,7 @@ const naming = (me, ward) =>
 async function wardPage(me, { patient: ward, mayWrite, guardianship }) {
   const [chart, permissions] = await Promise.all([
     chartOf(me, ward),
-    guardianship?.powers.includes("consent") && permissionsOf(me, ward),
+    guardianship?.powers.includes("consent") && permissionsOf(me, guardianship),
   ]);
   /** @type {Parameters<typeof tiles>[0]} */
   const ways = [];
@@ -161,7 +136,8 @@ async function wardPage(me, { patient: ward, mayWrite, guardianship }) {
       [`#/ward/${ward}`, "heart", t("View health summary")],
       [`#/messages/${ward}`, "message", t("Their messages")],
     );
-  if (mayBook(guardianship)) ways.push([`#/family/${ward}/visits`, "calendar", t("Their visits")]);
+  if (actsAlone(guardianship, "records", "consent", "appointments"))
+    ways.push([`#/family/${ward}/visits`, "calendar", t("Their visits")]);
   return {
     title: wardName(me, ward),
     content: [

@@ -103,7 +103,7 @@ async function reasonPart(me, visit) {
     .forPatient(visit.patient, (it) => it.contracts.records.authored(visit.request))
     .catch(unlessAbsent);
   const adding = () =>
-    form(reasonFields(visit.request), t("Send to the doctor"), (typed) =>
+    form(reasonFields(visit.patient === me.id, visit.request), t("Send to the doctor"), (typed) =>
       addReason(me, visit, typed.text("reason")).then(() => go()),
     );
   if (!record) return onDemand(t("Add a reason for the visit"), adding);

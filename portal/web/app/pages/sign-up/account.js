@@ -3,7 +3,7 @@
 import { filled, h } from "../../dom.js";
 import { awaitingApproval, credentialsOf, enrol } from "../../enrolment.js";
 import { choice, form, typedIn } from "../../forms.js";
-import { callout, link } from "../../parts.js";
+import { callout, faint, link } from "../../parts.js";
 import { passkeyProblem } from "../../passkeys.js";
 import { checkPhrase, keepPhrase, phraseFields } from "../../phrase.js";
 import { nameField, profileFields, saveProfile, typedName, typedProfile } from "../../profile.js";
@@ -26,7 +26,15 @@ export function detailsStep(flow) {
   const [stays, phrase] = [staySignedIn(details.stays), h("div", { class: "stack" })];
   const later = t("You can save your recovery phrase later. We will remind you.");
   const showPhrase = () =>
-    filled(phrase, !isStaff && stays.querySelector(":checked") ? callout("plain", later) : phraseFields(draft.words));
+    filled(
+      phrase,
+      !isStaff && stays.querySelector(":checked")
+        ? callout("plain", later)
+        : [
+            !isStaff && faint(t("On your own device, tick this box to save your recovery phrase later.")),
+            phraseFields(draft.words),
+          ],
+    );
   stays.addEventListener("change", showPhrase);
   const fields = isStaff ? [staffFields(flow), showPhrase()] : [profileFields(details), stays, showPhrase()];
   const whole = form(fields, isStaff ? t("Request account") : t("Create account"), (typed) => finish(flow, typed));

@@ -1,0 +1,73 @@
+// Who may read a ward's chart, as their guardian sees and changes it.
+
+import { isBlockOn } from "../../../../../sdk/javascript/src/health/consent.js";
+import { actsAlone, contractsFor } from "../../acting.js";
+import { h } from "../../dom.js";
+import { form } from "../../forms.js";
+import { faint, panel, rows } from "../../parts.js";
+import { inForce, permissionRow } from "../../permissions.js";
+import { all, randomId } from "../../sdk.js";
+import { go } from "../../shell.js";
+import { staffPicker } from "../../staff.js";
+import { day, t } from "../../texts.js";
+import { Mistake } from "../../trouble.js";
+
+/** @import { Grant, Guardian } from "../../model.js" */
+/** @import { Session } from "../../session.js" */
+
+const YEAR_SECONDS = 365 * 86_400;
+
+/** Calls a function in the ward's name. Returns `false` if it waits for a second guardian. @param {Session} me @param {string} ward @param {string} name @param {string[]} args */
+async function actFor(me, ward, name, ...args) {
+  return (await me.contracts.identity.actFor(ward, { function: name, args })).done;
+}
+
+/** Repeating it finishes an interrupted grant. @param {Session} me @param {Guardian} guardianship @param {Grant[]} lasting */
+function sharing(me, { patient, until, exceptTags }, lasting) {
+  const id = randomId();
+  const end = Math.min(until, me.now() + YEAR_SECONDS);
+  const fields = [
+    ...staffPicker(me, t("Clinician"), () => me.staff("practitioner")),
+    faint(t("Until {day}, they can read this chart, add to it and exchange messages with you.", { day: day(end) })),
+  ];
+  return form(fields, t("Give access"), async ({ text }) => {
+    const [subject, { consent }] = [text("who"), contractsFor(me, patient)];
+    if (lasting.some((it) => isBlockOn(it, subject)))
+      throw new Mistake(t("This clinician is blocked. Unblock them first."));
+    const grant =
+      (await all(consent.listMine)).find(
+        (it) => it.id === id && "subject" in it.grantee && it.grantee.subject === subject,
+      ) ??
+      (await consent.grant({
+        id,
+        grantee: { subject },
+        verbs: ["read", "submit"],
+        purposes: ["TREAT"],
+        until: end,
+        scope: { exceptTags },
+      }));
+    const count = (await me.person.consent.handKeysOnFor(grant, subject)).length;
+    go(
+      count
+        ? t("Older records that stay locked: {count}. Ask the hospital's records office.", { count })
+        : t("Access granted."),
+    );
+  });
+}
+
+/** @param {Session} me @param {Guardian} guardianship */
+export async function permissionsOf(me, guardianship) {
+  const ward = guardianship.patient;
+  const grants = await all(contractsFor(me, ward).consent.listMine);
+  const lasting = inForce(me, grants).filter(({ grantee }) => !("subject" in grantee && grantee.subject === me.id));
+  const ending = {
+    endAccess: (/** @type {string} */ person) => actFor(me, ward, "consent:EndAccess", person),
+    revoke: (/** @type {Grant} */ grant) => actFor(me, ward, "consent:Revoke", grant.id),
+  };
+  return panel(
+    { icon: "shield", title: t("Who else has access") },
+    rows(lasting, (it) => permissionRow(me, it, lasting, ending), t("No one else has been given access.")),
+    actsAlone(guardianship, "records") &&
+      h("details", {}, h("summary", {}, t("Share with a clinician")), sharing(me, guardianship, lasting)),
+  );
+}
