@@ -136,7 +136,7 @@ async function audit({ stage, alice }) {
   await alice.click("Allow");
   const auditor = await stage.visitor("auditor");
   await auditor.shot("mandates");
-  await auditor.page.getByRole("link", { name: "Person" }).click();
+  await auditor.page.getByRole("link", { name: /^Account \w{4} / }).click();
   await auditor.sees("doctor-b used emergency access");
   await auditor.shot("trail");
   await alice.click("Revoke", "an auditor");
