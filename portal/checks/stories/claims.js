@@ -1,6 +1,7 @@
 // Claims from consent to payment, and what follows: correction, void, hold, denial, appeal and the end of cover.
 
 import assert from "node:assert/strict";
+import { appendFileSync } from "node:fs";
 import { atPlan, explanation, listClaims, readPlans } from "../../../sdk/javascript/src/claims/index.js";
 import { randomId } from "../../../sdk/javascript/src/index.js";
 import { amountsOn } from "../claims-clerk.js";
@@ -292,7 +293,14 @@ async function byBank(cast) {
   await seesRow(await clerk.go("#/payments"), "ACH-77", "80.00");
 }
 
-/** A bill in euros. The portal's answer is given a `billing` section, because the demo configures none. */
+const BILLING = `
+[billing]
+payee = "Klinikum Beispiel"
+iban = "de89 3704 0044 0532 0130 00"
+link = "https://pay.hospital.example/"
+`;
+
+/** A bill in euros, before and after the hospital has configured its bank details. */
 async function paying(cast) {
   const { stage, clerk, doctor } = cast;
   const sdk = { patient: await newUser(stage, "billing-payer") };
@@ -306,10 +314,8 @@ async function paying(cast) {
   await (await atInsurer(cast, "F")).click("Approve");
   await (await patient.go("#/insurance")).click("How to pay");
   await patient.sees("Ask HospitalA for its bank details.");
-  const billing = { payee: "Klinikum Beispiel", iban: "DE89370400440532013000", link: "https://pay.hospital.example/" };
-  await patient.page.route("**/api/network", async (route) =>
-    route.fulfill({ json: { ...(await (await route.fetch()).json()), billing } }),
-  );
+  appendFileSync(`${stage.net.dir}/portals/HospitalA/portal.toml`, BILLING);
+  await stage.net.run("portal", "restart", "HospitalA");
   await patient.page.goto("about:blank");
   await patient.page.goto((await stage.net.run("portal", "open", "--as", "billing-payer")).link);
   await patient.sees("You owe");

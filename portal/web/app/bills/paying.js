@@ -8,14 +8,14 @@ import { actions, card, facts, faint } from "../parts.js";
 import { qrImage } from "../qr.js";
 import { t } from "../texts.js";
 import { httpsLink } from "../visits/locations.js";
-import { ibanOf, transferCode } from "./transfer.js";
+import { transferCode } from "./transfer.js";
 
 /** Nothing unless something is left to pay. @param {import("../session.js").Session} me @param {import("../bills.js").Bill} bill */
 export function howToPay(me, bill) {
   const [balance, { claim, explanation }, { network }] = [balanceOf(bill), bill, me.portal];
   if (!balance || balance.amount <= 0) return undefined;
   const billing = claim.provider === network.organisation ? network.billing : undefined;
-  const [reference, iban, url] = [claimName(claim, explanation), ibanOf(billing?.iban), httpsLink(billing?.link ?? "")];
+  const [reference, iban, url] = [claimName(claim, explanation), billing?.iban, httpsLink(billing?.link ?? "")];
   const code = billing && transferCode(billing, balance, reference);
   const modules = code && qr(code, "M");
   return card(

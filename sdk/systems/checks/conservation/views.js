@@ -60,7 +60,9 @@ export function summaryView(document) {
   return {
     entries: sections.flatMap((it) => kinds(it).flatMap((kind) => rows(it).map((text) => ({ kind, text })))),
     alerts: sections.filter((it) => code(it) === ALERTS).flatMap(rows),
-    missing: sections.flatMap((it) => /<p>This section may be incomplete\.(.*?)<\/p>/s.exec(it.text?.div ?? "")?.[1] ?? []),
+    missing: sections.flatMap(
+      (it) => /<p>This section may be incomplete\.(.*?)<\/p>/s.exec(it.text?.div ?? "")?.[1] ?? [],
+    ),
     pastMedications: Number(/past medication: (\d+)/.exec(preface)?.[1] ?? 0),
   };
 }
