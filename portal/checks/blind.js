@@ -3,6 +3,7 @@
 import { openSync, readFileSync, readSync } from "node:fs";
 import { base64, hex, secretsOf } from "../../sdk/javascript/src/index.js";
 import { check } from "./stage.js";
+import { configureBilling } from "./stories/claims.js";
 import { firstDay } from "./stories/patient.js";
 import { days } from "./stories/roles.js";
 
@@ -19,6 +20,7 @@ function* memoryOf(pid) {
 
 await check(async (stage) => {
   const { dir, run, file } = stage.net;
+  await configureBilling(stage);
   const { signing, encryption } = await secretsOf((await firstDay(stage)).words.split(" "));
   await days(stage, 0);
   const keys = [signing.slice(36, 68), await encryption(0)];

@@ -1,7 +1,7 @@
 // Claims from consent to payment, and what follows: correction, void, hold, denial, appeal and the end of cover.
 
 import assert from "node:assert/strict";
-import { appendFileSync } from "node:fs";
+import { appendFileSync, readFileSync } from "node:fs";
 import { atPlan, explanation, listClaims, readPlans } from "../../../sdk/javascript/src/claims/index.js";
 import { randomId } from "../../../sdk/javascript/src/index.js";
 import { amountsOn } from "../claims-clerk.js";
@@ -300,6 +300,15 @@ iban = "de89 3704 0044 0532 0130 00"
 link = "https://pay.hospital.example/"
 `;
 
+const settingsOf = (stage) => `${stage.net.dir}/portals/HospitalA/portal.toml`;
+const hasBilling = (stage) => readFileSync(settingsOf(stage), "utf8").includes(BILLING);
+
+/** It restarts the portal, so a check that searches the portal's memory calls it before its stories. */
+export async function configureBilling(stage) {
+  appendFileSync(settingsOf(stage), BILLING);
+  await stage.net.run("portal", "restart", "HospitalA");
+}
+
 /** A bill in euros, before and after the hospital has configured its bank details. */
 async function paying(cast) {
   const { stage, clerk, doctor } = cast;
@@ -313,9 +322,10 @@ async function paying(cast) {
   await doctor.click("Submit claim");
   await (await atInsurer(cast, "F")).click("Approve");
   await (await patient.go("#/insurance")).click("How to pay");
-  await patient.sees("Ask HospitalA for its bank details.");
-  appendFileSync(`${stage.net.dir}/portals/HospitalA/portal.toml`, BILLING);
-  await stage.net.run("portal", "restart", "HospitalA");
+  if (!hasBilling(stage)) {
+    await patient.sees("Ask HospitalA for its bank details.");
+    await configureBilling(stage);
+  }
   await patient.page.goto("about:blank");
   await patient.page.goto((await stage.net.run("portal", "open", "--as", "billing-payer")).link);
   await patient.sees("You owe");
