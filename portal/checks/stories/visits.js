@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { all, randomId } from "../../../sdk/javascript/src/index.js";
 import { HOMES } from "../../../sdk/javascript/test/homes.js";
-import { fund } from "./cast.js";
+import { fund, setUpToken } from "./cast.js";
 import { newDoctor, newPatient, whileFailing } from "./clinic.js";
 
 const [ROOM, VIDEO] = ["Room 12, 1 Example Street", "https://video.example/{room}"];
@@ -17,6 +17,7 @@ export async function visits(stage) {
     await newPatient(stage, "Ben Synthetic"),
     await newDoctor(stage, IS_OWN_POOL ? "A" : "B"),
   ];
+  await setUpToken(stage, ben.person);
   const [patient, rival] = [await ada.open({ timezoneId: "Asia/Tokyo" }), await ben.open({ timezoneId: "UTC" })];
   const cast = { stage, ada, ben, doc, patient, rival, doctor: await doc.open({ timezoneId: "Asia/Kolkata" }) };
   for (const part of [publishing, booking, schedule, cancelling, moving, interrupted, paid, metered, requested])
