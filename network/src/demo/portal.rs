@@ -68,7 +68,7 @@ pub(crate) async fn fill(
     seeder.step("studies", studies::publish_and_invite(seeder, &portal.path())).await?;
     seeder.step("monitoring", monitoring::measure(seeder)).await?;
     seeder.step("claim", claim::submit_and_adjudicate(seeder, run)).await?;
-    claim::import_plan(seeder, &portal.path())?;
+    seeder.step("plan", async { claim::import_plan(seeder, &portal.path()) }).await?;
     progress.done("messages, appointments, studies and a claim");
     Ok(())
 }
