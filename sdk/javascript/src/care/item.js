@@ -2,7 +2,7 @@
 // An id consists of the patient's, a marker of the author and a hash of the address, so no author can replace another's resource.
 
 import { digest } from "./digest.js";
-import { leadsTo } from "./owner.js";
+import { certainty, leadsTo } from "./owner.js";
 import { ABOUT, PROVENANCE_LABELS } from "./tables.js";
 import { inKeyOrder, items, sortedJson, target, unversioned, word } from "./values.js";
 import { moments } from "./when.js";
@@ -64,6 +64,7 @@ export class Item {
     this.type = type;
     this.isOlder = resource.isOlder;
     this.isByPractitioner = sheet.author.role === "practitioner";
+    this.certainty = certainty(sheet, resource);
     this.address = addressOf(sheet, resource);
     this.local = `${sheet.id}/${type}/${id}`;
     /** Its address among all records that were synchronised from one system. */

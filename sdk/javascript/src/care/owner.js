@@ -1,7 +1,7 @@
 // Which of a record's Patients are its owner. A document can also describe a mother, a donor or a twin.
 
 import { ABOUT, ACCOUNT_SYSTEM, LASTING_TYPES, PATIENTS_MAX } from "./tables.js";
-import { items, texts, unversioned } from "./values.js";
+import { distinct, items, texts, unversioned } from "./values.js";
 
 /** @import { Resource } from "./document.js" */
 /** @import { Sheet } from "./store.js" */
@@ -46,7 +46,7 @@ export const leadsTo = (reference, { fullUrl, id }) =>
 /** @param {Sheet} sheet @param {string} type */
 const current = (sheet, type) => sheet.document?.resources.filter((it) => it.type === type && !it.isOlder) ?? [];
 
-/** Sets each sheet's `owners`, and returns the Patients who are certainly somebody else. @param {Sheet[]} sheets */
+/** Sets each sheet's `owners` and `undecided`, and returns the Patients who are certainly somebody else. @param {Sheet[]} sheets */
 export function separatePatients(sheets) {
   for (const sheet of sheets) sheet.owners = current(sheet, "Patient");
   const known = sheets.flatMap(({ owners }) => (owners.length === 1 ? [owners[0].json.value] : []));
@@ -55,32 +55,36 @@ export function separatePatients(sheets) {
   return others;
 }
 
-/** The owner is the subject of the record's document, or else has a number of a `known` registration, or else is whom the entries are about. @param {Sheet} sheet @param {Fhir[]} known */
+/** The owner is the subject of the record's document, or else has a number of a `known` registration. @param {Sheet} sheet @param {Fhir[]} known */
 function othersIn(sheet, known) {
   const all = sheet.owners;
   if (all.length < 2 || all.length > PATIENTS_MAX) return [];
   const subjects = current(sheet, "Composition").flatMap((it) => texts(it.json.value, "subject.reference"));
-  const named = all.filter((one) =>
+  const owners = all.filter((one) =>
     subjects.length ? subjects.some((it) => leadsTo(it, one)) : known.some((it) => isSamePerson(it, one.json.value)),
   );
-  const owners = named.length ? named : subjectsOfEntries(sheet);
-  const links = (/** @type {Resource} */ from, /** @type {Resource} */ to) =>
-    texts(from.json.value, "link.other.reference").some((it) => leadsTo(it, to));
-  const isOwner = (/** @type {Resource} */ one) =>
-    owners.some((it) => it === one || isSamePerson(it.json.value, one.json.value) || links(it, one) || links(one, it));
-  return owners.length ? all.filter((it) => !isOwner(it)) : [];
+  if (owners.length) return all.filter((one) => !owners.some((it) => belongTogether(it, one)));
+  if (!all.some((one) => all.every((it) => belongTogether(it, one)))) sheet.undecided = subjectsOfEntries(sheet);
+  return [];
 }
 
-/** @param {Resource} patient */
-const birthYear = ({ json: { value } }) =>
-  typeof value?.birthDate === "string" ? value.birthDate.split("-")[0] : undefined;
+/** @param {Resource} one @param {Resource} other */
+function belongTogether(one, other) {
+  const links = (/** @type {Resource} */ from, /** @type {Resource} */ to) =>
+    texts(from.json.value, "link.other.reference").some((it) => leadsTo(it, to));
+  return one === other || isSamePerson(one.json.value, other.json.value) || links(one, other) || links(other, one);
+}
 
-/** A Patient without entries may be a second registration of one of them, unless the year of birth differs. @param {Sheet} sheet */
-function subjectsOfEntries({ document, owners }) {
+/** @param {Sheet} sheet */
+function subjectsOfEntries({ document }) {
   const entries = document?.resources.filter((it) => !it.isOlder) ?? [];
-  const references = [
-    ...new Set(entries.flatMap((it) => ABOUT.flatMap((field) => texts(it.json.value, `${field}.reference`)))),
-  ];
-  const years = owners.filter((one) => references.some((it) => leadsTo(it, one))).map(birthYear);
-  return owners.filter((one) => years.some((it) => it === undefined || (birthYear(one) ?? it) === it));
+  return distinct(entries.flatMap((it) => ABOUT.flatMap((field) => texts(it.json.value, `${field}.reference`))));
+}
+
+const CERTAINTY = { mentioned: 0, subject: 1, owner: 2 };
+
+/** How well a record shows that one of its Patients is the owner. @param {Sheet} sheet @param {Resource} resource */
+export function certainty({ undecided }, resource) {
+  if (!undecided || resource.type !== "Patient") return CERTAINTY.owner;
+  return undecided.some((it) => leadsTo(it, resource)) ? CERTAINTY.subject : CERTAINTY.mentioned;
 }

@@ -17,12 +17,13 @@ export const isReplaced = (patient) => items(patient.link).some((it) => it?.type
 
 /** The most authoritative first. @param {Item[]} registrations */
 export const byAuthority = (registrations) =>
-  sortedBy(registrations, (it) => [it.isByPractitioner, !isReplaced(it.value), it.changed()]).reverse();
+  sortedBy(registrations, (it) => [it.isByPractitioner, it.certainty, !isReplaced(it.value), it.changed()]).reverse();
 
 /** The chart's one Patient. What patients enter counts only until a practitioner registers them. @param {string} id @param {Item[]} registrations @returns {Fhir} */
 export function combined(id, registrations) {
+  const [leading] = registrations;
   const all = registrations
-    .filter((it) => it.isByPractitioner === registrations[0].isByPractitioner)
+    .filter((it) => it.isByPractitioner === leading.isByPractitioner && it.certainty === leading.certainty)
     .map((it) => it.value);
   const patient = { resourceType: "Patient", id, ...all[0] };
   if (all.length < 2) return patient;

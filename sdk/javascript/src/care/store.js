@@ -27,6 +27,7 @@ import { moments } from "./when.js";
  * @property {Map<string, string>} names `Type/id` of that author's resources, by their addresses.
  * @property {Document} [document]
  * @property {Resource[]} owners The Patients in it that are its owner.
+ * @property {string[]} [undecided] Whom its entries refer to, if it describes several people and none is known to be the owner.
  * @property {{ name: string, read?: number, ended?: boolean }} [feed]
  * @property {string} [unopened]
  * @property {boolean} isTooLarge

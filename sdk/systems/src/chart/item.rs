@@ -7,7 +7,7 @@ use carecord_sdk::fhir::read::Resource;
 use serde_json::{Value, json};
 
 use super::ids::{is_native, plain, served_as};
-use super::owner::Patients;
+use super::owner::{Certainty, Patients};
 use super::{Role, Sheet};
 use crate::resource::{about, items, name, target, text, word};
 
@@ -26,6 +26,8 @@ pub(crate) struct Item {
     pub(crate) source: String,
     /// Whether it was written through a facade, and so can be changed through one.
     pub(crate) is_native: bool,
+    /// For a Patient, how well its record shows that it is the owner.
+    pub(crate) certainty: Certainty,
 }
 
 impl Item {
@@ -38,6 +40,7 @@ impl Item {
             also: Vec::new(),
             source: String::new(),
             is_native: false,
+            certainty: Certainty::Owner,
         }
     }
 
@@ -133,6 +136,7 @@ pub(super) fn item(
         also: Vec::new(),
         source,
         is_native,
+        certainty: patients.certainty(resource),
     }
 }
 

@@ -13,22 +13,35 @@ use crate::resource::{about, texts};
 /// In a record with more Patients than this, they are not compared.
 const PATIENTS_MAX: usize = 100;
 
+/// How well a record shows that one of its Patients is the owner.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Certainty {
+    /// One of several people, without entries.
+    Mentioned,
+    /// One of several people, with entries.
+    Subject,
+    Owner,
+}
+
+type Patient<'a> = (Resource<'a>, Value);
+
 /// The Patients of one record.
 pub(super) struct Patients<'a> {
-    pub(super) own: Vec<(Resource<'a>, Value)>,
-    others: Vec<(Resource<'a>, Value)>,
+    pub(super) own: Vec<Patient<'a>>,
+    others: Vec<Patient<'a>>,
+    /// Whom the entries refer to, if the record describes several people and none is known to be the owner.
+    undecided: Option<BTreeSet<String>>,
 }
 
 impl<'a> Patients<'a> {
     /// All count as the owner until [`Self::separate`] is called.
     pub(super) fn of(sheet: &'a Sheet) -> Self {
         let own = parsed(sheet, "Patient").collect();
-        Self { own, others: Vec::new() }
+        Self { own, others: Vec::new(), undecided: None }
     }
 
     /// Sets apart those who are certainly somebody else. The owner is the subject of the record's document, or
-    /// else has a number of one of the `known` registrations, or else is whom the entries are about.
-    /// If that leaves several people, the chart raises an alert.
+    /// else has a number of one of the `known` registrations. If neither holds, the chart raises an alert instead.
     pub(super) fn separate(&mut self, sheet: &Sheet, known: &[Value]) {
         if !(2..=PATIENTS_MAX).contains(&self.own.len()) {
             return;
@@ -36,43 +49,27 @@ impl<'a> Patients<'a> {
         let documents = Vec::from_iter(parsed(sheet, "Composition").map(|(_, it)| it));
         let subjects =
             Vec::from_iter(documents.iter().flat_map(|it| texts(it, "subject.reference")));
-        let is_owner = |(resource, value): &&(Resource<'a>, Value)| match subjects.is_empty() {
+        let is_owner = |(resource, value): &&Patient<'a>| match subjects.is_empty() {
             true => known.iter().any(|it| is_same_person(it, value)),
             false => subjects.iter().any(|it| leads_to(it, resource)),
         };
-        let mut owners = Vec::from_iter(self.own.iter().filter(is_owner).cloned());
-        if owners.is_empty() {
-            owners = self.subjects_of_entries(sheet);
+        let owners = Vec::from_iter(self.own.iter().filter(is_owner).cloned());
+        if !owners.is_empty() {
+            (self.own, self.others) = (std::mem::take(&mut self.own).into_iter())
+                .partition(|one| owners.iter().any(|it| belong_together(it, one)));
+        } else if !self.own.iter().any(|one| self.own.iter().all(|it| belong_together(it, one))) {
+            self.undecided = Some(subjects_of_entries(sheet));
         }
-        if owners.is_empty() {
-            return;
-        }
-        let links = |from: &Value, to: &Resource<'_>| {
-            texts(from, "link.other.reference").iter().any(|it| leads_to(it, to))
-        };
-        (self.own, self.others) = std::mem::take(&mut self.own).into_iter().partition(|one| {
-            owners.iter().any(|(resource, value)| {
-                resource.text == one.0.text
-                    || is_same_person(value, &one.1)
-                    || links(value, &one.0)
-                    || links(&one.1, resource)
-            })
-        });
     }
 
-    /// A Patient without entries may be a second registration of one of them, unless the year of birth differs.
-    fn subjects_of_entries(&self, sheet: &Sheet) -> Vec<(Resource<'a>, Value)> {
-        let mut references = BTreeSet::new();
-        for entry in sheet.document.iter().flat_map(Document::resources) {
-            let value: Value = entry.parse().unwrap_or_default();
-            references.extend(about(&value).into_iter().map(str::to_owned));
+    pub(super) fn certainty(&self, resource: &Resource<'_>) -> Certainty {
+        match self.undecided.as_ref().filter(|_| resource.kind == "Patient") {
+            None => Certainty::Owner,
+            Some(subjects) if subjects.iter().any(|it| leads_to(it, resource)) => {
+                Certainty::Subject
+            }
+            Some(_) => Certainty::Mentioned,
         }
-        let subjects =
-            self.own.iter().filter(|(one, _)| references.iter().any(|it| leads_to(it, one)));
-        let years = Vec::from_iter(subjects.map(|(_, it)| birth_year(it)));
-        let may_be_subject =
-            |own: Option<&str>| years.iter().any(|it| it.zip(own).is_none_or(|(a, b)| a == b));
-        self.own.iter().filter(|(_, it)| may_be_subject(birth_year(it))).cloned().collect()
     }
 
     pub(super) fn is_other(&self, resource: &Resource<'_>) -> bool {
@@ -90,8 +87,23 @@ fn parsed<'a>(sheet: &'a Sheet, kind: &'a str) -> impl Iterator<Item = (Resource
     all.filter(move |it| it.kind == kind).map(|it| (it, it.parse().unwrap_or_default()))
 }
 
-fn birth_year(patient: &Value) -> Option<&str> {
-    patient["birthDate"].as_str()?.split('-').next()
+fn subjects_of_entries(sheet: &Sheet) -> BTreeSet<String> {
+    let mut references = BTreeSet::new();
+    for entry in sheet.document.iter().flat_map(Document::resources) {
+        let value: Value = entry.parse().unwrap_or_default();
+        references.extend(about(&value).into_iter().map(str::to_owned));
+    }
+    references
+}
+
+fn belong_together(one: &Patient<'_>, other: &Patient<'_>) -> bool {
+    let links = |(_, from): &Patient<'_>, (to, _): &Patient<'_>| {
+        texts(from, "link.other.reference").iter().any(|it| leads_to(it, to))
+    };
+    one.0.text == other.0.text
+        || is_same_person(&one.1, &other.1)
+        || links(one, other)
+        || links(other, one)
 }
 
 fn is_same_person(one: &Value, other: &Value) -> bool {

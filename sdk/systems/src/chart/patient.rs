@@ -17,12 +17,12 @@ const FILLED: [&str; 5] = ["birthDate", "gender", "address", "telecom", "communi
 ///
 /// What patients enter about themselves counts only while no practitioner has registered them.
 pub(super) fn combined(patient: &Id, registrations: &mut [Item]) -> Item {
-    registrations
-        .sort_by_cached_key(|it| (it.is_by_practitioner(), !is_replaced(&it.value), it.changed()));
+    let rank = |it: &Item| (it.is_by_practitioner(), it.certainty);
+    registrations.sort_by_cached_key(|it| (rank(it), !is_replaced(&it.value), it.changed()));
     let Some((leading, rest)) = registrations.split_last() else {
         return Item::made(json!({"resourceType": "Patient", "id": patient}));
     };
-    let is_peer = |it: &&Item| it.is_by_practitioner() == leading.is_by_practitioner();
+    let is_peer = |it: &&Item| rank(it) == rank(leading);
     let others = Vec::from_iter(rest.iter().rev().filter(is_peer));
     if others.is_empty() {
         return leading.clone();
