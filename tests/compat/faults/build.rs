@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 #[allow(dead_code, reason = "the names are for the tests")]
 mod faults;
 
-use faults::Fault;
+use faults::plant;
 
 const SOURCES: &str = "../../../chaincode/health/src";
 
@@ -41,18 +41,4 @@ fn copy_folder(from: &Path, to: &Path, place: &str, planted: &mut usize) {
         }
         std::fs::write(to.join(&name), text).expect("the build folder can be written");
     }
-}
-
-/// Puts the switch where the right expression stands first in its function.
-fn plant(text: &str, number: usize, fault: &Fault) -> String {
-    let Fault { file, function, right, wrong, .. } = fault;
-    let begin = text.find(&format!("fn {function}("));
-    let begin = begin.unwrap_or_else(|| panic!("{file} has no function {function} any more"));
-    let line = text[..begin].rfind('\n').map_or(0, |at| at + 1);
-    let indent = &text[line..line + text[line..].len() - text[line..].trim_start().len()];
-    let end = text[begin..].find(&format!("\n{indent}}}\n")).map_or(text.len(), |at| begin + at);
-    let at = text[begin..end].find(right).map(|at| begin + at);
-    let at = at.unwrap_or_else(|| panic!("{function} of {file} does not say `{right}` any more"));
-    let (before, after) = (&text[..at], &text[at + right.len()..]);
-    format!("{before}(if crate::switch::is_on({number}) {{ {wrong} }} else {{ {right} }}){after}")
 }

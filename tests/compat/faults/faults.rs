@@ -16,6 +16,20 @@ pub struct Fault {
     pub tests: &'static [&'static str],
 }
 
+/// Puts the switch where the right expression stands first in its function.
+pub fn plant(text: &str, number: usize, fault: &Fault) -> String {
+    let Fault { file, function, right, wrong, .. } = fault;
+    let begin = text.find(&format!("fn {function}("));
+    let begin = begin.unwrap_or_else(|| panic!("{file} has no function {function} any more"));
+    let line = text[..begin].rfind('\n').map_or(0, |at| at + 1);
+    let indent = &text[line..line + text[line..].len() - text[line..].trim_start().len()];
+    let end = text[begin..].find(&format!("\n{indent}}}\n")).map_or(text.len(), |at| begin + at);
+    let at = text[begin..end].find(right).map(|at| begin + at);
+    let at = at.unwrap_or_else(|| panic!("{function} of {file} does not say `{right}` any more"));
+    let (before, after) = (&text[..at], &text[at + right.len()..]);
+    format!("{before}(if crate::switch::is_on({number}) {{ {wrong} }} else {{ {right} }}){after}")
+}
+
 /// A clause of the consent decision, removed or turned.
 const fn clause(function: &'static str, right: &'static str, wrong: &'static str) -> Fault {
     Fault { name: right, file: "consent/decision.rs", function, right, wrong, tests: &[] }
@@ -62,11 +76,7 @@ pub const ALL: &[Fault] = &[
     clause("covers", "(any || grant.scope.names_records() || is_needed(question))", "true"),
     clause("covers", "grant.scope.names_records()", "false"),
     clause("covers", "is_needed(question)", "false"),
-    clause(
-        "is_needed",
-        "question.record.tags.contains(&record_tag(&question.reader.msp))",
-        "true",
-    ),
+    clause("is_needed", "question.record.tags.contains(&record_tag(&question.reader.msp))", "true"),
     clause("covers", "!is_fellow_patient(&grant.grantee, question.reader)", "true"),
     clause("is_grantee", "*subject == reader.id", "true"),
     clause("is_grantee", "*subject == reader.id", "false"),
@@ -143,8 +153,8 @@ pub const ALL: &[Fault] = &[
     },
     Fault {
         name: "instalment paid twice",
-        file: "claims/payplan.rs",
-        function: "pay_installment",
+        file: "claims/payplan/collecting.rs",
+        function: "settle",
         right: "instalment.paid = Some(paid)",
         wrong: "()",
         tests: &["payments::instalments::each_instalment"],
@@ -160,7 +170,7 @@ pub const ALL: &[Fault] = &[
     Fault {
         name: "half rounded up",
         file: "claims/rounding.rs",
-        function: "share",
+        function: "scale",
         right: "whole % 2 == 1",
         wrong: "true",
         tests: &["adjudication::"],
@@ -199,10 +209,10 @@ pub const ALL: &[Fault] = &[
     },
     Fault {
         name: "late instalment taken as in time",
-        file: "claims/payplan.rs",
-        function: "pay_installment",
-        right: "marked || is_late(instalment, plan.terms.grace_days, paid)",
-        wrong: "marked",
+        file: "claims/payplan/collecting.rs",
+        function: "settle",
+        right: "is_late(instalment, plan.terms.grace_days, paid)",
+        wrong: "false",
         tests: &["payments::instalments::a_payment_is_late"],
     },
     Fault {
