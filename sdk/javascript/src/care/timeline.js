@@ -73,13 +73,13 @@ export function ends(stop, open) {
   return end && taken ? isBefore(taken, end) : stop.type === "MedicationStatement";
 }
 
-/** Whether an entry that has ended did so before the `open` one was last confirmed. @param {Fact} ended @param {Fact} open */
+/** Whether an entry that has ended certainly did so before the `open` one was last confirmed. @param {Fact} ended @param {Fact} open */
 export function endedBefore(ended, open) {
   // FHIR does not say when an order was stopped, only that it was not after its last change.
   const isDated = ended.type === "MedicationStatement" || ended.status === "completed";
   const end = isDated ? stopped(ended) : latestOf(ended.items.map((it) => whenOf(word(it.value.meta?.lastUpdated))));
   const taken = confirmed(open);
-  return !!taken && ((!!end && !isBefore(taken, end)) || (courseEnd(ended) ?? Infinity) < taken[0]);
+  return !!taken && ((!!end && isBefore(end, taken)) || (courseEnd(ended) ?? Infinity) < taken[0]);
 }
 
 /** `but stopped at HospitalAMSP on 2026-03-01 (Bleeding)`. It names the stopped drug if `open` calls it something else. @param {Fact} stop @param {Fact} open @param {Wording} w */

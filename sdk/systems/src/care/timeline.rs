@@ -76,7 +76,7 @@ pub(super) fn ends(stop: &Entry<'_>, open: &Entry<'_>) -> bool {
                 .map_or(is_statement, |(stop, open)| open.is_before(&stop)))
 }
 
-/// Whether an entry that has ended did so before the `open` one was last confirmed.
+/// Whether an entry that has ended certainly did so before the `open` one was last confirmed.
 pub(super) fn ended_before(ended: &Entry<'_>, open: &Entry<'_>) -> bool {
     let changed = || {
         ended.items().map(|it| When::parse(word(&it.value["meta"], "lastUpdated"))).max().flatten()
@@ -85,7 +85,7 @@ pub(super) fn ended_before(ended: &Entry<'_>, open: &Entry<'_>) -> bool {
     let is_dated = ended.kind == "MedicationStatement" || ended.status.text == "completed";
     let end = if is_dated { stopped(ended) } else { changed() };
     confirmed(open).is_some_and(|open| {
-        end.is_some_and(|end| !open.is_before(&end))
+        end.is_some_and(|end| end.is_before(&open))
             || course::end(ended).is_some_and(|end| end < open.start)
     })
 }
