@@ -1,16 +1,17 @@
 //! Who has what from whom.
 
-use std::{borrow::Cow, collections::BTreeMap};
+use std::borrow::Cow;
 
 use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use crate::{
     claims::{Claimed, record_tag},
     consent::{
+        candidates::candidates,
         decision::{Facts, Question, Reader, decide, purposes_of},
         emergency::{self, EmergencyMode},
         grant::{Grant, GrantRef, Grantee},
-        groups, inherited, keys, lookup, running_emergencies,
+        inherited, keys, lookup, running_emergencies,
         scan::{all_grants, grants_in},
         writing::{may_write, writable_patient},
     },
@@ -119,11 +120,12 @@ fn readers(
     billed: &Facts,
 ) -> Result<Vec<Recipient>, ContractError> {
     let patient = owner.id.clone();
-    let mut people = candidates(context, &patient)?;
+    let current = all_grants(context, &patient)?;
+    let mut people = candidates(context, &patient, &current)?;
     people.insert(patient.clone(), owner);
     // Who breaks the glass gets keys from two custodians only, who check the emergency each time.
     let mut grants = Vec::new();
-    for grant in all_grants(context, &patient)? {
+    for grant in current {
         if !running_emergencies::is_break_glass(context, &grant)? {
             grants.push(grant);
         }
@@ -162,39 +164,6 @@ pub(crate) fn reads(
         let question = Question { reader, owner, record, verb: Verb::Read, purpose, now };
         decide(&question, grants).decision == Decision::Permit
     })
-}
-
-fn candidates(
-    context: &mut Context<'_>,
-    patient: &Id,
-) -> Result<BTreeMap<Id, Subject>, ContractError> {
-    let mut people = BTreeMap::new();
-    let mut orgs = Vec::new();
-    for grant in all_grants(context, patient)? {
-        if grant.effect == Effect::Deny || grant.revoked.is_some() {
-            continue;
-        }
-        match grant.grantee {
-            Grantee::Subject { subject } => {
-                people.extend(person::find(context, &subject)?.map(|s| (s.id.clone(), s)));
-            }
-            Grantee::Org { org } | Grantee::Role { org, .. } => orgs.push(org),
-            Grantee::Group { group } => {
-                for linked in groups::members(context, patient, &group)? {
-                    people.extend(person::find(context, &linked)?.map(|s| (s.id.clone(), s)));
-                }
-            }
-        }
-    }
-    orgs.sort();
-    orgs.dedup();
-    for org in orgs {
-        let members = page::whole(context, "member", &[org.as_str()])?;
-        for member in members.into_iter().flatten().filter_map(Id::new) {
-            people.extend(person::find(context, &member)?.map(|s| (s.id.clone(), s)));
-        }
-    }
-    Ok(people)
 }
 
 /// `ListMine(after, limit)`: those that were put aside come last.

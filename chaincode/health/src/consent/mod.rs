@@ -4,6 +4,7 @@
 //! about is known to the patient's client only. Who may read whom is visible to the channel's members as pseudonyms.
 
 mod amend;
+mod candidates;
 pub(crate) mod closing;
 pub mod decision;
 mod emergency;

@@ -229,6 +229,32 @@ fn recipients_are_the_patient_and_whoever_could_read_the_new_record() {
     town.refused(&doctor.identity, &args, "CR-CC-030");
 }
 
+/// A simulation stays valid only if it has not read what changed before its commit.
+#[test]
+fn recipients_are_found_without_reading_a_hospitals_patients() {
+    let mut town = Town::new();
+    people!(town: patient, author, doctor, other_doctor);
+    let (admin, query) = (town.admin_b.clone(), ["consent:Recipients", &patient.id, "[]"]);
+    let _: Value =
+        town.ok(&patient.identity, &["records:GrantWrite", &random_id(), "HospitalBMSP"]);
+    let simulation = town.ledger.simulate("health", &author.identity, &query);
+    // They fill the first page of the hospital's members.
+    for number in 1..=1000 {
+        let (id, key_hash) = (format!("{number:032}"), format!("{number:064}"));
+        let _: Value = town.ok(&admin, &["identity:RegisterPatient", &id, &key_hash]);
+    }
+    assert_valid(&town.ledger.commit(simulation));
+
+    grant(&mut town, &patient, &json!({"org": "HospitalBMSP"}), "TREAT");
+    let simulation = town.ledger.simulate("health", &author.identity, &query);
+    let _: Value = town.ok(&admin, &["identity:Suspend", &format!("{:032}", 1)]);
+    assert_valid(&town.ledger.commit(simulation));
+    let found: Vec<Recipient> = town.ok(&author.identity, &query);
+    let mut readers = [patient.id.as_str(), &doctor.id, &other_doctor.id];
+    readers.sort_unstable();
+    assert_eq!(Vec::from_iter(found.iter().map(|it| it.subject.as_str())), readers);
+}
+
 #[test]
 fn grants_are_listed_for_their_giver_and_for_their_grantee() {
     let mut town = Town::new();

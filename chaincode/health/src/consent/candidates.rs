@@ -1,0 +1,70 @@
+//! Everyone whom a patient's grants may let read. The consent decision is then made for each of them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use carecord_chaincode::{
+    Context, ContractError,
+    key::{composite_bounds, split},
+};
+
+use crate::{
+    consent::{
+        grant::{Grant, Grantee},
+        groups,
+    },
+    ids::{Id, MspId},
+    model::Subject,
+    person,
+    vocabulary::{Effect, Role, Verb},
+};
+
+const MEMBERS_AT_ONCE: usize = 1000;
+
+pub(super) fn candidates(
+    context: &mut Context<'_>,
+    patient: &Id,
+    grants: &[Grant],
+) -> Result<BTreeMap<Id, Subject>, ContractError> {
+    let lets_read = |it: &&Grant| it.effect == Effect::Permit && it.verbs.contains(&Verb::Read);
+    let mut ids = BTreeSet::new();
+    let mut includes_patients = BTreeMap::<&MspId, bool>::new();
+    for grant in grants.iter().filter(lets_read) {
+        match &grant.grantee {
+            Grantee::Subject { subject } => ids.extend([subject.clone()]),
+            Grantee::Group { group } => ids.extend(groups::members(context, patient, group)?),
+            Grantee::Org { org } => _ = includes_patients.entry(org).or_default(),
+            Grantee::Role { role, org } => {
+                *includes_patients.entry(org).or_default() |= *role == Role::Patient;
+            }
+        }
+    }
+    for (org, with_patients) in includes_patients {
+        ids.extend(members(context, org, with_patients)?);
+    }
+    let mut people = BTreeMap::new();
+    for id in ids {
+        people.extend(person::find(context, &id)?.map(|it| (id, it)));
+    }
+    Ok(people)
+}
+
+/// Nearly all members of a hospital are patients. The index has each member's role, so their entries need not be read.
+fn members(
+    context: &mut Context<'_>,
+    org: &MspId,
+    with_patients: bool,
+) -> Result<Vec<Id>, ContractError> {
+    let (mut start, end) = composite_bounds("member", &[org.as_str()])?;
+    let is_patient = |role: &[u8]| matches!(serde_json::from_slice(role), Ok(Role::Patient));
+    let mut ids = Vec::new();
+    loop {
+        let entries = context.stub().range(&start, &end, MEMBERS_AT_ONCE)?;
+        for entry in entries.iter().filter(|it| with_patients || !is_patient(&it.value)) {
+            ids.extend(split(&entry.key)?.1.last().and_then(|id| Id::new(*id)));
+        }
+        match entries.last().filter(|_| entries.len() == MEMBERS_AT_ONCE) {
+            Some(last) => start = format!("{}\u{1}", last.key),
+            None => return Ok(ids),
+        }
+    }
+}
