@@ -76,6 +76,8 @@ async function factsOf(file, blank) {
 }
 
 async function* wrongPages(visitor, addresses, facts, counts) {
+  // Without input, the portal signs its user out after ten minutes.
+  await visitor.page.keyboard.press("Shift");
   for (const address of addresses) {
     const { page } = await visitor.go(address);
     await page.evaluate(unfoldAll);

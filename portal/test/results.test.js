@@ -5,7 +5,6 @@ import { test } from "node:test";
 import { labelled, periodsOf, scaleOf } from "../web/app/graph/scale.js";
 import { ageOn } from "../web/app/health/age.js";
 import { shortDose } from "../web/app/health/doses.js";
-import { nameCodes } from "../web/app/health/names.js";
 import { plainRange, plainUnits, withoutRepeats, writtenBounds, writtenQuantity } from "../web/app/health/plain.js";
 
 const DAY_MS = 86_400_000;
@@ -60,17 +59,6 @@ test("a baby's age is in days, and then in months", () => {
   assert.deepEqual(ageOn("2025-01-02", "2027-01-01"), [23, "month"]);
   assert.deepEqual(ageOn("1961-01-02", "2027-01-01"), [65, "year"]);
   for (const born of ["1961", "2027-01-02", "1961-13-45"]) assert.equal(ageOn(born, "2027-01-01"), undefined);
-});
-
-test("a bare code gets the name that it has elsewhere, unless two systems use it", () => {
-  const codings = [
-    { system: "a", code: "11", display: "Oral route" },
-    { system: "a", code: "22", display: "Left" },
-    { system: "b", code: "22" },
-  ];
-  const entry = { name: "code 22", dose: ["route: code 11 (SNOMED CT)"] };
-  nameCodes([entry], () => codings);
-  assert.deepEqual([entry.name, entry.dose], ["code 22", ["route: Oral route"]]);
 });
 
 test("a coded dose is left out only if it repeats the prescriber's text", () => {

@@ -172,3 +172,31 @@ test("generated words are translated, and the source's own are not", async () =>
   assert.match(medications[0].details.find((it) => it.technical).text, /urn:oid:1\.2\.4/);
   assert.match(missing[0].text, /von Clinic A .* nicht gelesen werden\. Betroffen: Allergie\.$/);
 });
+
+test("a bare code gets the name that a practitioner gave it in the same system", async () => {
+  const critical = {
+    coding: [{ system: "http://terminology.hl7.org/CodeSystem/v3-ObservationInterpretation", code: "HH" }],
+  };
+  const result = (system, code) => ({
+    resourceType: "Observation",
+    status: "final",
+    code: { coding: [{ system, code }] },
+    valueQuantity: { value: 7 },
+    interpretation: [critical],
+  });
+  const order = (code, name) => ({
+    resourceType: "ServiceRequest",
+    code: { coding: [{ system: "http://loinc.org", code, display: name }] },
+  });
+  const input = inputOf(
+    result("urn:oid:2.16.840.1.113883.6.1", "2823-3"),
+    result("https://lab.example", "2823-3"),
+    result("http://loinc.org", "2951-2"),
+    order("2823-3", "Potassium"),
+    order("2951-2", "Steps"),
+  );
+  input.records[4].author.role = "patient";
+  const { results, alerts } = await buildChart(input, display("en"));
+  assert.deepEqual(results.map((it) => it.name).sort(), ["Potassium", "code 2823-3", "code 2951-2 (LOINC)"]);
+  assert.equal(alerts.filter((it) => it.text.includes("Potassium")).length, 1);
+});

@@ -2,10 +2,9 @@
 // The result is plain data, so a stored copy can be shown without loading or running the model.
 
 import { fileLayout } from "../letters/read.js";
-import { attachmentBytes, buildChart, isAbnormal, medicationGroups, rangeOf, resourceOf } from "../sdk/care.js";
+import { attachmentBytes, buildChart, isAbnormal, medicationGroups, rangeOf } from "../sdk/care.js";
 import { kinOf } from "./contacts.js";
 import { shortDose } from "./doses.js";
-import { nameCodes } from "./names.js";
 import { writtenBounds } from "./plain.js";
 import { allEntries } from "./topics.js";
 import { traitsOf } from "./traits.js";
@@ -31,7 +30,6 @@ export async function chartFrom(input, names) {
     }
   }
   for (const entry of medicationGroups(chart).supplied) Object.assign(entry, { isSupply: true });
-  nameCodes(allEntries(chart), resourceOf);
   for (const entry of chart.medications) entry.shortDose = entry.dose?.map(shortDose);
   markConflicts(chart);
   chart.kin = kinOf(chart);

@@ -1,5 +1,6 @@
 // The wording for people, in English or German. Texts that a source wrote are never translated.
 
+import { codeNames } from "./code-names.js";
 import * as ENGLISH from "./english.js";
 import { shownEntry, withoutIdentifiers, withSpacedNames } from "./shown.js";
 import { ATC, LOINC, RESOURCE_TYPES, RXNORM, SNOMED } from "./tables.js";
@@ -8,6 +9,7 @@ import { readable, whenOf } from "./when.js";
 import { Wording } from "./wording.js";
 
 /** @import { Fact } from "./facts.js" */
+/** @import { Store } from "./store.js" */
 /** @import { Code, Display } from "./types.js" */
 /** @import { Speaker } from "./wording.js" */
 /** @typedef {Record<keyof typeof ENGLISH, Record<string, string>>} Language */
@@ -55,17 +57,19 @@ class DisplayWording extends Wording {
   #display;
   #language;
   #isGerman;
+  #nameOf;
   /** @type {Map<string, string>} */
   #labels = new Map();
   /** @type {Map<string, string>} */
   #tidied = new Map();
 
-  /** @param {Display} display @param {Language} language */
-  constructor(display, language) {
+  /** @param {Display} display @param {Language} language @param {Store} store */
+  constructor(display, language, store) {
     super();
     this.#display = display;
     this.#language = language;
     this.#isGerman = language !== ENGLISH;
+    this.#nameOf = codeNames(store);
   }
 
   /** @param {string} phrase @param {(string | number)[]} values */
@@ -150,7 +154,7 @@ class DisplayWording extends Wording {
     }
     const name =
       lookUp(SYSTEM_NAMES, system) ?? /\b(icd-\d+(-\w+)?|cvx|cpt|ndc|pzn|ops)$/.exec(system)?.[0].toUpperCase();
-    return this.say("code {0}", name ? `${code} (${name})` : code);
+    return this.#nameOf({ system, code }) ?? this.say("code {0}", name ? `${code} (${name})` : code);
   }
 
   /** @param {string} mspId */
@@ -177,6 +181,8 @@ class DisplayWording extends Wording {
   }
 }
 
-/** @param {Display} display @returns {Promise<Wording>} */
-export const displayWording = async (display) =>
-  new DisplayWording(display, /^de(-|$)/i.test(display.language ?? "") ? await import("./german.js") : ENGLISH);
+/** @param {Display} display @param {Store} store @returns {Promise<Wording>} */
+export async function displayWording(display, store) {
+  const language = /^de(-|$)/i.test(display.language ?? "") ? await import("./german.js") : ENGLISH;
+  return new DisplayWording(display, language, store);
+}

@@ -46,8 +46,8 @@ function behind(map, key) {
  * @param {Input} input @param {Display} [display] @returns {Promise<Chart>}
  */
 export async function buildChart(input, display) {
-  const wording = display ? await displayWording(display) : PLAIN;
   const store = new Store(input);
+  const wording = display ? await displayWording(display, store) : PLAIN;
   const model = { store, facts: factsOf(store), wording };
   const chart = chartOf(model);
   MODELS.set(chart, model);
