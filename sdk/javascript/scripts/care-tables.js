@@ -11,7 +11,7 @@ const CONSTANTS = {
   "rust/src/fhir/markup/entities": "LATIN_1 OTHERS:ENTITIES",
   "rust/src/fhir/read/mod": "RESOURCES_MAX BUNDLES_DEEP_MAX",
   "systems/src/care/allergens": "MATCHES_MAX VAGUE",
-  "systems/src/care/conflicts": "QUOTED_MAX",
+  "systems/src/care/conflicts": "QUOTED_MAX ALLERGY_KINDS",
   "systems/src/care/conflicts/denials": "CODES:DENIAL_CODES WORDS:DENIAL_SCOPES DENIAL_WORDS",
   "systems/src/care/corrections": "STAGES CORRECTED",
   "systems/src/care/course": "HOURS HOURS_MAX",

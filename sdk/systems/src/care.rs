@@ -21,6 +21,7 @@ mod entry;
 mod flags;
 mod gaps;
 mod given_names;
+mod groups;
 mod measurement;
 mod merging;
 pub(crate) mod model;

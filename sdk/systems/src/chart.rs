@@ -24,6 +24,7 @@ use ids::{address, served_as};
 pub(crate) use ids::{id_of, patient_of};
 pub(crate) use item::Item;
 pub(crate) use missing::{Missing, Reason};
+pub(crate) use owner::Certainty;
 use owner::Patients;
 pub(crate) use sheet::{Author, Role, Sheet, Unread};
 pub(crate) use sources::{DEPARTED, Feeds, Origin};

@@ -1,26 +1,15 @@
 // Where entries contradict each other. All of them stay in the chart, and an alert names them.
 
+import { specificTokens } from "./concept.js";
 import { courseEnd, courseStart } from "./course.js";
 import { covers, deniedScope } from "./denials.js";
 import { substanceKey } from "./drugs.js";
+import { connected } from "./groups.js";
 import { dosesDiffer } from "./regimen.js";
 import { hasValue } from "./series.js";
-import { FORBIDDEN, QUOTED_MAX } from "./tables.js";
+import { ALLERGY_KINDS, FORBIDDEN, QUOTED_MAX, RXNORM, SNOMED } from "./tables.js";
 import { confirmed, endedBefore, ends, timelinesOf } from "./timeline.js";
-import {
-  asciiLower,
-  distinct,
-  ensure,
-  groupBy,
-  inKeyOrder,
-  items,
-  joined,
-  sortedBy,
-  target,
-  texts,
-  word,
-  words,
-} from "./values.js";
+import { asciiLower, distinct, groupBy, items, joined, sortedBy, target, texts, word, words } from "./values.js";
 import { day, instantOf, isBefore, latestOf, whenOf } from "./when.js";
 import { PLAIN } from "./wording.js";
 
@@ -38,17 +27,25 @@ const firstAndRest = ([first, ...rest]) => [[first], rest];
 
 /** Among the allergies or the problems. @param {Fact[]} facts */
 export function disagreements(facts) {
-  /** @type {Map<string, string>} */
-  const byCodes = new Map();
-  const standing = facts.filter((it) => !it.isUnnamed);
-  const things = groupBy(standing, (fact) => {
-    const site = fact.detail("site").toLowerCase();
-    const codes = fact.tokens.map((it) => it + site).join("\0");
-    const named = () => (fact.topic === "Problem" ? words(fact.name).join(" ") + site : substanceKey(fact.name));
-    // An allergy's code may be as general as "food allergy".
-    return !codes || fact.topic === "Allergy" ? named() : ensure(byCodes, codes, named);
-  });
-  return [...inKeyOrder(things).flatMap(disagreement), ...contradictedDenials(facts)];
+  const named = facts.filter((it) => !it.isUnnamed);
+  return [...connected(named, keysOf).flatMap(disagreement), ...contradictedDenials(facts)];
+}
+
+/** Entries are about one thing if their names or their codes are equal. @param {Fact} fact */
+function keysOf(fact) {
+  const site = fact.detail("site").toLowerCase();
+  // An allergy's local code may be as general as "food allergy".
+  const [name, ...codes] =
+    fact.topic === "Problem"
+      ? [words(fact.name).join(" ") + site, fact.tokens.map((it) => it + site).join(" ")]
+      : [substanceKey(fact.name), substanceCodes(fact, SNOMED), substanceCodes(fact, RXNORM)];
+  return [name, ...codes.filter(Boolean)];
+}
+
+/** @param {Fact} allergy @param {string} system */
+function substanceCodes(allergy, system) {
+  const codes = allergy.codes.filter((it) => it.system === system && !ALLERGY_KINDS.split(" ").includes(it.code));
+  return distinct(specificTokens(codes)).sort().join(" ");
 }
 
 /** @param {Fact[]} said about one thing */

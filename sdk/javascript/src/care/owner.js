@@ -81,7 +81,7 @@ function subjectsOfEntries({ document }) {
   return distinct(entries.flatMap((it) => ABOUT.flatMap((field) => texts(it.json.value, `${field}.reference`))));
 }
 
-const CERTAINTY = { mentioned: 0, subject: 1, owner: 2 };
+export const CERTAINTY = { mentioned: 0, subject: 1, owner: 2 };
 
 /** How well a record shows that one of its Patients is the owner. @param {Sheet} sheet @param {Resource} resource */
 export function certainty({ undecided }, resource) {

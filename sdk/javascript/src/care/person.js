@@ -2,7 +2,7 @@
 
 import { givenNamesDiffer } from "./given-names.js";
 import { humanName } from "./names.js";
-import { haveDifferentNumbers } from "./owner.js";
+import { CERTAINTY, haveDifferentNumbers } from "./owner.js";
 import { COMPARED_MAX, FILLED, POOLED } from "./tables.js";
 import { clean, compact, distinct, items, joined, sortedBy, sortedJson, string } from "./values.js";
 
@@ -114,7 +114,10 @@ function death(all) {
     const rest =
       unaware.length > 0 &&
       w.say("The death is not recorded at {0}.", unaware.map((it) => w.organisation(it)).join(", "));
-    return joined([w.say("The patient {0}.", distinct(reports).sort().join(w.say(", and "))), rest], " ");
+    const died = distinct(reports).sort().join(w.say(", and "));
+    const isCertain = knowing.some((it) => it.item.certainty === CERTAINTY.owner);
+    const who = isCertain ? w.say("The patient {0}.", died) : w.say("Somebody who may be the patient {0}.", died);
+    return joined([who, rest], " ");
   };
   return knowing.length ? [{ kind: "death", severity: "high", text, items: knowing.map((it) => it.item) }] : [];
 }

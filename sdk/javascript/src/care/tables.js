@@ -20,6 +20,7 @@ export const BUNDLES_DEEP_MAX = 4;
 export const MATCHES_MAX = 20;
 export const VAGUE = "see,siehe,antibiotic,antibiotics,antibiotika,various,multiple,several,other,unknown,unspecified";
 export const QUOTED_MAX = 5;
+export const ALLERGY_KINDS = "59037007 235719002 255620007 373873005 414285001 418038007 418471000 419511003 420134006 426232007 609328004";
 /** @type {[string[], string][]} */
 export const DENIAL_CODES = [[["716186003","160244002","160245001","787481004","no-known-allergies","no-known-problems","no-known-medications",],"Everything",],[["409137002", "no-known-medication-allergies"], "Category:medication"],[["429625007", "no-known-food-allergies"], "Category:food"],[["428607008", "no-known-environmental-allergies"], "Category:environment"],[["1003774007", "716184000"], "Substance:latex"],[["1287211007","1631000175102","no-allergy-info","no-problem-info","no-medication-info",],"Nothing",],];
 /** @type {[string[], string][]} */

@@ -3,9 +3,10 @@
 import { isSpecific, token } from "./concept.js";
 import { courseEnd, courseStart, supplyEnd } from "./course.js";
 import { isListed, substanceKey } from "./drugs.js";
+import { connected } from "./groups.js";
 import { ROLES } from "./store.js";
 import { ATC, ATC_SUBSTANCE_CHARS, STOPS, VOID } from "./tables.js";
-import { compare, ensure, groupBy, items, joined, sortedBy, string, word } from "./values.js";
+import { compare, ensure, items, joined, sortedBy, string, word } from "./values.js";
 import { day, instantOf, isBefore, latestOf, whenOf } from "./when.js";
 
 /** @import { Fact, Origin } from "./facts.js" */
@@ -38,24 +39,12 @@ export function applyTimelines(facts, now) {
 /** Each drug's entries. Any shared code, name or link joins two of them. @param {Fact[]} facts */
 export function timelinesOf(facts) {
   const orders = facts.filter(isOrder);
-  const [byAddress, leaders] = [addresses(orders), new Map(orders.map((it) => [it, it]))];
-  const leader = (/** @type {Fact} */ fact) => {
-    let found = fact;
-    while (leaders.get(found) !== found) {
-      leaders.set(found, leaders.get(leaders.get(found) ?? found) ?? found);
-      found = leaders.get(found) ?? found;
-    }
-    return found;
-  };
-  /** @type {Map<string, Fact>} */
-  const first = new Map();
-  for (const fact of orders) {
+  const byAddress = addresses(orders);
+  return connected(orders, (fact) => {
     const links = [...linksOf(fact, "priorPrescription"), ...linksOf(fact, "basedOn")];
     const linked = links.flatMap((it) => byAddress.get(it.address)?.fact ?? []).filter((it) => !isSwitch(fact, it));
-    for (const other of [...timelineKeys(fact).map((it) => ensure(first, it, () => fact)), ...linked])
-      leaders.set(leader(fact), leader(other));
-  }
-  return [...groupBy(orders, leader).values()];
+    return [fact, ...linked, ...timelineKeys(fact)];
+  });
 }
 
 /** The codes and names under which an entry joins a timeline. @param {Fact} fact */

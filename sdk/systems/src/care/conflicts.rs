@@ -9,12 +9,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::alert::{Alert, Kind, Severity};
 use super::course;
-use super::drugs::{substance_key, words};
+use super::drugs::{is_among, substance_key, words};
 use super::entry::{Entry, Source};
+use super::groups::connected;
 use super::measurement::Measurement;
 use super::series::{Series, has_value};
 use super::status::Phase;
-use super::text::joined;
+use super::text::{Code, joined};
 use super::timeline::confirmed;
 use super::topic::Topic;
 use super::when::{When, day, day_of};
@@ -26,26 +27,34 @@ pub(super) use retractions::retractions;
 
 /// The most entries that one alert quotes for each side. It implicates all of them.
 const QUOTED_MAX: usize = 5;
+/// SNOMED CT's codes for kinds of allergy, such as "allergy to food", which name no substance.
+const ALLERGY_KINDS: &str = "59037007 235719002 255620007 373873005 414285001 418038007 418471000 419511003 420134006 \
+    426232007 609328004";
 
 /// Among the allergies or the problems.
 pub(super) fn standing<'a>(entries: &[Entry<'a>]) -> Vec<Alert<'a>> {
-    let mut things = BTreeMap::<String, Vec<&Entry<'a>>>::new();
-    let mut by_codes = BTreeMap::<Vec<String>, String>::new();
-    for entry in entries.iter().filter(|it| !it.is_unnamed()) {
+    let named = entries.iter().filter(|it| !it.is_unnamed());
+    connected(named.collect(), |it| keys(it)).iter().filter_map(|it| disagreement(it)).collect()
+}
+
+/// Entries are about one thing if their names or their codes are equal.
+fn keys(entry: &Entry<'_>) -> Vec<String> {
+    let (name, codes) = if entry.topic == Topic::Problem {
         let site = entry.detail("site").to_lowercase();
-        let codes = Vec::from_iter(entry.tokens().map(|it| it + &site));
-        let named = match entry.topic {
-            Topic::Problem => joined(words(&entry.name), " ") + &site,
-            _ => substance_key(&entry.name),
-        };
-        // An allergy's code may be as general as "food allergy".
-        let thing = match codes.is_empty() || entry.topic == Topic::Allergy {
-            true => named,
-            false => by_codes.entry(codes).or_insert(named).clone(),
-        };
-        things.entry(thing).or_default().push(entry);
-    }
-    things.values().filter_map(|said| disagreement(said)).collect()
+        let codes = joined(entry.tokens().map(|it| it + &site), " ");
+        (joined(words(&entry.name), " ") + &site, vec![codes])
+    } else {
+        // A local code may be as general as "food allergy".
+        let codes = [Code::SNOMED, Code::RXNORM].map(|it| substance_codes(entry, it));
+        (substance_key(&entry.name), codes.to_vec())
+    };
+    codes.into_iter().filter(|it| !it.is_empty()).chain([name]).collect()
+}
+
+fn substance_codes(allergy: &Entry<'_>, system: &str) -> String {
+    let names_substance =
+        |it: &&Code| it.system == system && it.is_specific() && !is_among(&it.code, ALLERGY_KINDS);
+    joined(BTreeSet::from_iter(allergy.codes.iter().filter(names_substance).map(Code::token)), " ")
 }
 
 fn disagreement<'a>(said: &[&Entry<'a>]) -> Option<Alert<'a>> {

@@ -10,7 +10,7 @@ use super::alert::{Alert, Kind, Severity};
 use super::entry::Source;
 use super::given_names;
 use super::text::{Writer, clean, human_name, joined};
-use crate::chart::{Chart, Item};
+use crate::chart::{Certainty, Chart, Item};
 use crate::resource::{items, word};
 
 /// The most registrations whose record numbers are compared.
@@ -99,7 +99,9 @@ impl<'a> Person<'a> {
         } else {
             format!(" The death is not recorded at {unaware}.")
         };
-        let text = format!("The patient {}.{rest}", joined(reports, ", and "));
+        let is_certain = know.iter().any(|it| it.source.item.certainty == Certainty::Owner);
+        let who = if is_certain { "The patient" } else { "Somebody who may be the patient" };
+        let text = format!("{who} {}.{rest}", joined(reports, ", and "));
         (!know.is_empty()).then(|| {
             Alert::new(Kind::Death, Severity::High, text, know.iter().map(|it| it.source.item))
         })

@@ -7,6 +7,7 @@ use serde_json::Value;
 use super::course;
 use super::drugs::{is_listed, substance_key};
 use super::entry::{Entry, Source};
+use super::groups::connected;
 use super::status::Phase;
 use super::text::{Code, joined};
 use super::topic::Topic;
@@ -37,22 +38,15 @@ pub(super) fn apply(entries: &mut [Entry<'_>], now: i64) {
 
 /// The places of each drug's entries. Any shared code, name or link joins two of them.
 pub(super) fn timelines(entries: &[Entry<'_>]) -> Vec<Vec<usize>> {
-    let orders = || entries.iter().enumerate().filter(|(_, it)| is_order(it));
+    let orders = (0..entries.len()).filter(|it| is_order(&entries[*it]));
     let by_address = addresses(entries);
-    let (mut leaders, mut first) = (Vec::from_iter(0..entries.len()), BTreeMap::new());
-    for (place, entry) in orders() {
-        let alike = keys(entry).into_iter().map(|key| *first.entry(key).or_insert(place));
+    connected(orders.collect(), |&place| {
+        let entry = &entries[place];
         let linked = ["priorPrescription", "basedOn"].into_iter().flat_map(|it| links(entry, it));
         let linked = linked.filter_map(|(_, it)| Some(by_address.get(&it)?.0));
-        for other in alike.chain(linked.filter(|it| !is_switch(entry, &entries[*it]))) {
-            let (one, other) = (leader(&mut leaders, place), leader(&mut leaders, other));
-            leaders[one.max(other)] = one.min(other);
-        }
-    }
-    let mut groups = BTreeMap::<usize, Vec<usize>>::new();
-    orders()
-        .for_each(|(place, _)| groups.entry(leader(&mut leaders, place)).or_default().push(place));
-    groups.into_values().collect()
+        let places = linked.filter(|it| !is_switch(entry, &entries[*it])).chain([place]);
+        places.map(|it| format!("#{it}")).chain(keys(entry)).collect()
+    })
 }
 
 /// The codes and names under which an entry joins a timeline.
@@ -205,12 +199,4 @@ fn is_switch(one: &Entry<'_>, other: &Entry<'_>) -> bool {
     is_listed(&one.name)
         && is_listed(&other.name)
         && substance_key(&one.name) != substance_key(&other.name)
-}
-
-fn leader(leaders: &mut [usize], mut place: usize) -> usize {
-    while leaders[place] != place {
-        leaders[place] = leaders[leaders[place]];
-        place = leaders[place];
-    }
-    place
 }

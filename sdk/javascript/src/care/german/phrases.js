@@ -74,6 +74,7 @@ export const PHRASES = {
   "{0} times": "{0} Mal",
   "every {0} {1}": "alle {0} {1}",
   "The patient {0}.": "Die Person ist {0}.",
+  "Somebody who may be the patient {0}.": "Jemand, der diese Person sein könnte, ist {0}.",
   "died on {0} according to {1}": "laut {1} am {0} verstorben",
   "has died according to {0}": "laut {0} verstorben",
   "The death is not recorded at {0}.": "Bei {0} ist der Tod nicht vermerkt.",
