@@ -29,8 +29,14 @@ export const isOvertaken = ({ pass, event }, all) =>
  */
 export function exportOf(deliveries, ehr, pass) {
   const arrived = deliveries.filter((it) => it.ehr === ehr && it.pass <= pass);
+  const merge = arrived.find((it) => it.event?.kind === "merge");
+  // Sync keeps nothing of a registration that is not yet linked to a patient. To displace its newest version would lose that
+  // version, and not deliver it late.
+  const wasUnlinked = ({ pass: own, resource }) =>
+    own < merge?.pass && (resource.subject ?? resource.patient)?.reference === referenceTo(merge.resource).reference;
+  const isNewer = (other, it) => arrived.indexOf(other) > arrived.indexOf(it);
   const displaces = (other, it) =>
-    ehr.isVersioned ? other.pass > it.pass : arrived.indexOf(other) > arrived.indexOf(it);
+    ehr.isVersioned ? other.pass > it.pass && (isNewer(other, it) || !wasUnlinked(it)) : isNewer(other, it);
   return arrived
     .filter((it) => !arrived.some((other) => other.resource.id === it.resource.id && displaces(other, it)))
     .map((it) => it.resource);
