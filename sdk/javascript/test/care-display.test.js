@@ -200,3 +200,13 @@ test("a bare code gets the name that a practitioner gave it in the same system",
   assert.deepEqual(results.map((it) => it.name).sort(), ["Potassium", "code 2823-3", "code 2951-2 (LOINC)"]);
   assert.equal(alerts.filter((it) => it.text.includes("Potassium")).length, 1);
 });
+
+test("a bare code in a dose gets its name too", async () => {
+  const order = (text, name) => ({
+    resourceType: "MedicationRequest",
+    medicationCodeableConcept: { text },
+    dosageInstruction: [{ route: { coding: [{ system: "http://snomed.info/sct", code: "26643006", display: name }] } }],
+  });
+  const { medications } = await buildChart(inputOf(order("Warfarin"), order("Digoxin", "Oral route")), display("en"));
+  assert.deepEqual(medications.find((it) => it.name === "Warfarin").dose, ["route: Oral route"]);
+});
