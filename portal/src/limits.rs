@@ -19,6 +19,10 @@ pub(crate) const RELAYED: usize = 900;
 pub(crate) const RELAYED_TO_END: usize = 300;
 /// How long such a call waits for one.
 pub(crate) const PLACE_PATIENCE: Duration = Duration::from_secs(10);
+/// Calls of one user that are under way or wait for a slot.
+pub(crate) const RELAYED_PER_USER: usize = 150;
+/// With this many, a user can only finish operations that have begun.
+pub(crate) const BEGINNING_PER_USER: usize = 100;
 /// How long a gateway is given, as gRPC writes it.
 pub(crate) const GATEWAY_PATIENCE: &str = "30S";
 /// One call's request: a record of 32 MiB, sealed and in frames.

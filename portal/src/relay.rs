@@ -1,6 +1,7 @@
 //! gRPC-Web in, gRPC out: signed bytes go to a peer as they are, and its answer comes back as it is.
 
 mod signer;
+mod users;
 
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -11,6 +12,7 @@ use axum::http::{HeaderMap, HeaderValue, Request, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
+use carecord_health::ids::KeyHash;
 use futures::{StreamExt, TryFutureExt, stream};
 use http_body_util::{BodyStream, Full};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
@@ -20,10 +22,11 @@ use tower::ServiceExt;
 use crate::Portal;
 use crate::devices::Token;
 use crate::limits::{
-    GATEWAY_PATIENCE, HELD_BYTES, PLACE_PATIENCE, QUESTION_BYTES, RELAYED, RELAYED_BYTES,
-    RELAYED_TO_END,
+    BEGINNING_PER_USER, GATEWAY_PATIENCE, HELD_BYTES, PLACE_PATIENCE, QUESTION_BYTES, RELAYED,
+    RELAYED_BYTES, RELAYED_PER_USER, RELAYED_TO_END,
 };
 use crate::refusal::{Answer, Refusal};
+use users::{UserCall, Users};
 
 /// What people's clients call; each takes only requests that are signed.
 const RELAYED_CALLS: [(&str, &[&str]); 2] = [
@@ -38,7 +41,11 @@ const WEB: [(header::HeaderName, &str); 1] = [(header::CONTENT_TYPE, "applicatio
 const TRAILERS: u8 = 0x80;
 const UNAVAILABLE: &str = "14";
 
+/// What a call holds until its response has ended.
+type Slot = (OwnedSemaphorePermit, UserCall);
+
 pub(crate) struct Places {
+    users: Users,
     calls: Arc<Semaphore>,
     bytes: Arc<Semaphore>,
 }
@@ -46,6 +53,7 @@ pub(crate) struct Places {
 impl Places {
     pub(crate) fn new() -> Self {
         Self {
+            users: Users::default(),
             calls: Arc::new(Semaphore::new(RELAYED)),
             bytes: Arc::new(Semaphore::new(HELD_BYTES)),
         }
@@ -58,12 +66,15 @@ impl Places {
         Arc::clone(&self.bytes).try_acquire_many_owned(counted).map_err(|_| Refusal::Busy)
     }
 
-    async fn take(&self, method: &str) -> Answer<OwnedSemaphorePermit> {
-        if BEGINNING.contains(&method) && self.calls.available_permits() <= RELAYED_TO_END {
+    async fn take(&self, method: &str, user: &KeyHash) -> Answer<Slot> {
+        let begins = BEGINNING.contains(&method);
+        let call =
+            self.users.count(user, if begins { BEGINNING_PER_USER } else { RELAYED_PER_USER })?;
+        if begins && self.calls.available_permits() <= RELAYED_TO_END {
             return Err(Refusal::Busy);
         }
         let place = tokio::time::timeout(PLACE_PATIENCE, Arc::clone(&self.calls).acquire_owned());
-        place.await.ok().and_then(Result::ok).ok_or(Refusal::Busy)
+        place.await.ok().and_then(Result::ok).map(|it| (it, call)).ok_or(Refusal::Busy)
     }
 }
 
@@ -86,8 +97,11 @@ pub(crate) async fn relay(
         .map_err(|_| Refusal::Malformed("the request is cut short"))?;
     let signer = signer::key_of(&method, &body)
         .ok_or(Refusal::Malformed("the request has no readable certificate"))?;
-    let place = portal.relayed.take(&method).await?;
-    portal.devices.admit(&signer, Token::in_headers(&headers)?.as_ref())?;
+    let token = Token::in_headers(&headers)?;
+    // Only a user's own devices may use up their slots, and a device can be signed out while it waits for one.
+    portal.devices.admit(&signer, token.as_ref())?;
+    let place = portal.relayed.take(&method, &signer).await?;
+    portal.devices.admit(&signer, token.as_ref())?;
     let mut request = Request::post(format!("/{service}/{method}"));
     if service == RELAYED_CALLS[0].0 {
         request = request.header("grpc-timeout", GATEWAY_PATIENCE);
@@ -134,7 +148,7 @@ fn length(headers: &HeaderMap) -> Answer<u32> {
 }
 
 /// Messages as they come; headers and trailers together in a last frame.
-fn in_web_frames(answer: Response<tonic::body::Body>, place: OwnedSemaphorePermit) -> Response {
+fn in_web_frames(answer: Response<tonic::body::Body>, place: Slot) -> Response {
     let (head, body) = answer.into_parts();
     let open = Some((BodyStream::new(body), head.headers, place));
     let frames = stream::unfold(open, |open| async {
@@ -163,4 +177,25 @@ fn trailers(headers: &HeaderMap) -> Bytes {
         .map(|(name, it)| [name.as_ref(), &b":"[..], it.as_bytes(), b"\r\n"].concat());
     let lines = Vec::from_iter(lines.flatten());
     [&[TRAILERS], &(lines.len() as u32).to_be_bytes()[..], &lines].concat().into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn one_user_leaves_slots_for_others_and_can_finish_what_has_begun() {
+        let [eager, other] = ["a", "b"].map(|it| KeyHash::new(it.repeat(64)).unwrap());
+        let (places, mut held) = (Places::new(), Vec::new());
+        for (method, limit) in [("Endorse", BEGINNING_PER_USER), ("CommitStatus", RELAYED_PER_USER)]
+        {
+            while let Ok(slot) = places.take(method, &eager).await {
+                held.push(slot);
+            }
+            assert_eq!(held.len(), limit);
+        }
+        assert!(places.take("Endorse", &other).await.is_ok());
+        held.clear();
+        assert!(places.take("Endorse", &eager).await.is_ok());
+    }
 }
