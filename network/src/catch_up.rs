@@ -122,7 +122,8 @@ impl CatchUp {
                 |pem| missed.revocation_of(&leaf(pem)?),
                 |spki, role| issuer.certify(&session, spki, role),
             )?;
-            restored::undo_confirmations(home, &missed.unconfirmed)
+            let undone = restored::recorded_undos(home, &missed.sign_outs)?;
+            restored::undo_confirmations(home, &[undone, missed.unconfirmed].concat())
         })
         .await;
     }

@@ -24,7 +24,7 @@ use crate::members::{Member, State};
 use crate::refusal::{Answer, Refusal};
 use crate::signed::{Plain, Signed, SignedByKey};
 use account::{NewDevice, NewPasskey, Proof};
-pub(crate) use sign_outs::keep_recording;
+pub(crate) use sign_outs::{keep_recording, record_now};
 pub(crate) use store::Devices;
 pub(crate) use token::Token;
 
@@ -187,7 +187,7 @@ async fn recorded(
     work: impl FnOnce(&Portal) -> Answer<Json<()>> + Send + 'static,
 ) -> Answer<Json<()>> {
     let answer = Arc::clone(&portal).at_work(work).await?;
-    sign_outs::record_now(&portal).await;
+    record_now(&portal).await;
     Ok(answer)
 }
 

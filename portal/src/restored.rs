@@ -75,6 +75,14 @@ pub fn update_accounts(
     Ok(())
 }
 
+/// The accounts whose current confirmation was undone, according to the digests that the channel has `recorded`.
+pub fn recorded_undos(home: &Path, recorded: &BTreeSet<String>) -> Outcome<Vec<Id>> {
+    let (devices, links) = (Devices::open(home)?, record_numbers::current(home)?);
+    let undone =
+        links.into_iter().filter(|it| recorded.contains(&devices.sign_outs.undo_digest(it)));
+    Ok(undone.map(|it| it.patient).collect())
+}
+
 /// Undoes the confirmations of `patients`, and cancels all printed invitations: any may have been used or cancelled since.
 pub fn undo_confirmations(home: &Path, patients: &[Id]) -> Outcome<()> {
     Confirmations::open(home)?.cancel_pending(patients)?;
@@ -88,4 +96,28 @@ pub fn undo_confirmations(home: &Path, patients: &[Id]) -> Outcome<()> {
 pub fn sign_out_devices(home: &Path) -> Outcome<()> {
     let devices = Devices::open(home)?;
     members::all(home)?.iter().try_for_each(|member| devices.sign_out_all(&member.key))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_undone_confirmation_is_found_without_the_patients_channel() {
+        let directory = tempfile::tempdir().unwrap();
+        let home = directory.path();
+        let [undone, kept] = [(); 2].map(|()| carecord_sdk::health::random_id().unwrap());
+        record_numbers::link(home, &undone, "N1", &[], &kept).unwrap();
+        record_numbers::link(home, &kept, "N2", &[], &kept).unwrap();
+        let mut links = record_numbers::current(home).unwrap();
+        // Only an earlier confirmation of the second account was undone.
+        links[1].at -= 1;
+        for link in &links {
+            Devices::open(home).unwrap().sign_outs.enqueue_undo(link).unwrap();
+        }
+        let queue = members::json_files(&home.join("sign-outs")).unwrap();
+        let recorded =
+            queue.iter().map(|it| crate::json_file::read_or_default::<String>(it).unwrap());
+        assert_eq!(recorded_undos(home, &recorded.collect()).unwrap(), [undone]);
+    }
 }

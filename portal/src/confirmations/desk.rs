@@ -6,11 +6,13 @@ use carecord_health::vocabulary::Role;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::{Value, json};
+use tokio::runtime::Handle;
 
 use super::callers::{Caller, subject};
 use super::pending::Entry;
 use super::{Statement, lookups, submit};
 use crate::Portal;
+use crate::devices::record_now;
 use crate::refusal::{Answer, Refusal};
 
 #[derive(Deserialize)]
@@ -54,11 +56,16 @@ pub(super) fn undo(portal: &Portal, caller: &Caller, Undo { patient }: Undo) -> 
     let by = caller.staff()?;
     lookups::count(portal, caller)?;
     let mut stores = portal.confirmations.stores()?;
-    if record_numbers::current(&portal.home)?.iter().any(|it| it.patient == patient) {
+    if let Some(link) =
+        record_numbers::current(&portal.home)?.iter().find(|it| it.patient == patient)
+    {
         stores.invitations.remove(|it| it.value.is_used_by(&patient))?;
         stores.waiting.remove(|it| it.id == patient)?;
         submit(portal, "identity:UnconfirmPatient", &[patient.as_str()])?;
+        portal.devices.sign_outs.enqueue_undo(link)?;
         record_numbers::unlink(&portal.home, &patient, by)?;
+        drop(stores);
+        Handle::current().block_on(record_now(portal));
     }
     Ok(json!({}))
 }

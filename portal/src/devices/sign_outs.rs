@@ -1,4 +1,4 @@
-//! Sign-outs are recorded on the channel, so that a restored portal can repeat them (decision 57).
+//! Sign-outs and undone confirmations are recorded on the main channel, so that a restored portal can repeat them (decision 57).
 //!
 //! Each is an HMAC under the portal's secret, so members learn neither the account nor the device. It waits in
 //! `sign-outs/` until it is committed: signing out must work while the ledger is unavailable.
@@ -8,6 +8,7 @@ use std::sync::Weak;
 
 use aws_lc_rs::hmac;
 use carecord_client::error::{Failure, Outcome};
+use carecord_client::record_numbers::Link;
 use carecord_health::identity::SIGN_OUTS_MAX;
 use carecord_health::ids::KeyHash;
 use serde_json::json;
@@ -21,7 +22,7 @@ use crate::{Portal, json_file, members};
 /// Stands in for an id, to record that the account has reported a device as lost.
 pub(super) const LOST: &str = "lost";
 
-pub(super) struct SignOuts {
+pub(crate) struct SignOuts {
     queue: PathBuf,
     secret: hmac::Key,
     submitting: Mutex<()>,
@@ -39,8 +40,22 @@ impl SignOuts {
     }
 
     pub(super) fn enqueue(&self, account: &KeyHash, id: &str) -> Outcome<()> {
+        self.push(&self.digest(account, id))
+    }
+
+    /// A later confirmation of the same account has another digest.
+    pub(crate) fn undo_digest(&self, Link { patient, at, .. }: &Link) -> String {
+        hex::encode(hmac::sign(&self.secret, format!("undo {patient} {at}").as_bytes()))
+    }
+
+    /// The undo itself is on the patient's channel, whose blocks this hospital may not have.
+    pub(crate) fn enqueue_undo(&self, link: &Link) -> Outcome<()> {
+        self.push(&self.undo_digest(link))
+    }
+
+    fn push(&self, digest: &str) -> Outcome<()> {
         let file = self.queue.join(format!("{}.json", crate::codes::reference()));
-        json_file::write(&file, &self.digest(account, id))
+        json_file::write(&file, &digest)
     }
 
     async fn submit(&self, ledger: &Ledger) -> Outcome<()> {
@@ -59,7 +74,7 @@ impl SignOuts {
 }
 
 /// Gives the ledger a moment to commit the queue before a sign-out is acknowledged.
-pub(super) async fn record_now(portal: &Portal) {
+pub(crate) async fn record_now(portal: &Portal) {
     let _ = tokio::time::timeout(SIGN_OUT_WAIT, record(portal)).await;
 }
 

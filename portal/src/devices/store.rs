@@ -23,7 +23,7 @@ pub(crate) struct Devices {
     folder: PathBuf,
     cache: Mutex<HashMap<KeyHash, Arc<Account>>>,
     changing: [Mutex<()>; LOCKS],
-    pub(super) sign_outs: SignOuts,
+    pub(crate) sign_outs: SignOuts,
 }
 
 impl Devices {
