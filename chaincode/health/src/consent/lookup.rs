@@ -92,7 +92,7 @@ pub(crate) fn epoch(context: &mut Context<'_>, patient: &Id) -> Result<u64, Cont
 /// How often the patient revoked a permit without their home organisation.
 ///
 /// These keys stay out of the read set, so that older peers endorse alike during a rolling upgrade.
-pub(super) fn extra_epochs(context: &mut Context<'_>, patient: &Id) -> Result<u64, ContractError> {
+pub(crate) fn extra_epochs(context: &mut Context<'_>, patient: &Id) -> Result<u64, ContractError> {
     let mut count = 0;
     while context.peek::<i64>(&keys::extra_epoch(patient, count))?.is_some() {
         count += 1;

@@ -62,11 +62,6 @@ pub(super) fn wish(context: &mut Context<'_>, to: MspId) -> Result<(), ContractE
     refuse_home_patient(context, &patient.id)?;
     let key = keys::moving(&patient.id);
     let current: Option<Move> = context.get(&key)?;
-    if current.as_ref().is_some_and(Move::is_under_way) {
-        let reason =
-            "an earlier move is not finished: the new home calls records:MoveOn until it is";
-        return Err(error::STATE.because(reason));
-    }
     audit::step(
         context,
         if to == patient.msp { Step::CancelMove } else { Step::ApproveMove },
@@ -75,7 +70,10 @@ pub(super) fn wish(context: &mut Context<'_>, to: MspId) -> Result<(), ContractE
     )?;
     if to == patient.msp {
         return match current.filter(|way| way.accepted.is_none()) {
-            Some(_) => context.delete(&key),
+            Some(_) => match take_suspended(context, &patient.id)? {
+                Some(earlier) => context.put(&key, &earlier),
+                None => context.delete(&key),
+            },
             None => Err(error::STATE.because("the patient is at home there")),
         };
     }
@@ -83,8 +81,21 @@ pub(super) fn wish(context: &mut Context<'_>, to: MspId) -> Result<(), ContractE
     if org.is_none_or(|org| org.kind != OrgKind::Hospital) {
         return Err(error::ABSENT.because("no such hospital").at("/org"));
     }
+    // The next hospital takes over everything, including what the last one left behind.
+    if let Some(unfinished) = current.filter(Move::is_under_way) {
+        let suspended = keys::suspended_move(&patient.id);
+        context.put(&suspended, &unfinished)?;
+        policy::protect(context, &patient.msp, &[suspended])?;
+    }
     context.put(&key, &Move { to, accepted: None, stage: 0, after: String::new() })?;
     policy::protect(context, &patient.msp, &[key])
+}
+
+/// Removes and returns the suspended move. It changes only together with the current move, so it need not be in the read set.
+fn take_suspended(context: &mut Context<'_>, patient: &Id) -> Result<Option<Move>, ContractError> {
+    let key = keys::suspended_move(patient);
+    let Some(suspended) = context.peek(&key)? else { return Ok(None) };
+    context.delete(&key).map(|()| Some(suspended))
 }
 
 /// `AcceptTransfer(patientId)`.
@@ -98,6 +109,7 @@ pub(super) fn accept(context: &mut Context<'_>, id: Id) -> Result<(), ContractEr
         return Err(error::ABSENT.because("no such patient, or none who wants to come"));
     };
     refuse_home_patient(context, &id)?;
+    take_suspended(context, &id)?;
     context.delete(&state_keys::identity::member(&patient.msp, &id))?;
     context.put(&state_keys::identity::member(&org, &id), &Role::Patient)?;
     patient.msp = org.clone();
@@ -107,6 +119,9 @@ pub(super) fn accept(context: &mut Context<'_>, id: Id) -> Result<(), ContractEr
     // Counts as a withdrawal: whom the old home's people could write for, they cannot any more.
     lookup::bump_epoch(context, &id)?;
     let mut keys = vec![key, state_keys::identity::subject(&id), consent::keys::epoch(&id)];
+    keys.extend(
+        (0..lookup::extra_epochs(context, &id)?).map(|it| consent::keys::extra_epoch(&id, it)),
+    );
     let preset = consent::keys::emergency_preset(&id);
     if context.bytes(&preset)?.is_some() {
         keys.push(preset);
@@ -157,6 +172,11 @@ fn take(
             record.home = patient.msp.clone();
             context.put(&key, &record)?;
             vec![key]
+        }
+        ("grant", [.., grant]) => {
+            let revocation = consent::keys::revoked_without_home(grant);
+            let revocation = context.peek::<i64>(&revocation)?.map(|_| revocation);
+            revocation.into_iter().chain([store::build(kind, &whole)]).collect()
         }
         ("linked", [group, subject]) => {
             vec![store::build(kind, &whole), consent::keys::links(subject, &patient.id, group)]

@@ -58,6 +58,11 @@ pub(crate) fn withdrawal_request(record: &Id) -> String {
     build("withdrawalrequest", &[record.as_str()])
 }
 
+/// An unfinished move, while the patient's next one waits to be accepted.
+pub(crate) fn suspended_move(patient: &Id) -> String {
+    build("moving", &[patient.as_str(), "suspended"])
+}
+
 pub(crate) fn moving(patient: &Id) -> String {
     build("moving", &[patient.as_str()])
 }

@@ -122,6 +122,8 @@ fn a_patient_moves_with_records_grants_and_the_policies_of_their_keys() {
         (0..5).map(|_| add_record(&mut town, &author, &patient.id)).collect();
     grant_to(&mut town, &patient, &doctor.id, "TREAT");
     let _: Value = town.ok(&patient.identity, &["consent:Link", &random_id(), &doctor.id]);
+    let revoked = grant_to(&mut town, &patient, &other_doctor.id, "TREAT");
+    let _: Value = town.ok(&patient.identity, &["consent:RevokeWithoutHome", &revoked]);
     town.refused(&patient.identity, &["records:Transfer", "InsurerMSP"], "CR-CC-030");
     town.refused(&patient.identity, &["records:Transfer", "HospitalAMSP"], "CR-CC-050");
     let accept = ["records:AcceptTransfer", &patient.id];
@@ -147,13 +149,14 @@ fn a_patient_moves_with_records_grants_and_the_policies_of_their_keys() {
         let (kind, attributes) = split(key).unwrap();
         let whose = attributes.first().copied().unwrap_or_default();
         let moves = (kind == "record" && records.iter().any(|id| id == whose))
+            || ["revokedwithouthome", "extraepoch"].contains(&kind)
             || (["subject", "epoch", "grant", "linked"].contains(&kind) && whose == patient.id);
         if moves {
             assert_eq!(value.policy.as_ref(), Some(&policy), "{kind}");
             seen += 1;
         }
     }
-    assert_eq!(seen, records.len() + 4);
+    assert_eq!(seen, records.len() + 7);
     // The patient signs with the new home's certificate, and with no other.
     town.refused(&patient.identity, &["records:ListMine", "", "9"], "CR-CC-022");
     let mine: Page<Record> = town.ok(&moved, &["records:ListMine", "", "9"]);
@@ -174,6 +177,34 @@ fn a_wish_to_move_is_taken_back_by_naming_the_home() {
         let _: Value = town.ok(&patient.identity, &["records:Transfer", home]);
     }
     town.refused(&admin_b, &["records:AcceptTransfer", &patient.id], "CR-CC-030");
+}
+
+#[test]
+fn a_hospital_that_never_finishes_a_move_does_not_keep_the_patient() {
+    let mut town = Town::new();
+    people!(town: patient, author);
+    let (admin_a, admin_b) = (town.admin_a.clone(), town.admin_b.clone());
+    for _ in 0..3 {
+        add_record(&mut town, &author, &patient.id);
+    }
+    let (accept, move_on) =
+        (["records:AcceptTransfer", &patient.id], ["records:MoveOn", &patient.id, "1"]);
+    let [to_a, to_b] = ["HospitalAMSP", "HospitalBMSP"].map(|it| ["records:Transfer", it]);
+    let _: Value = town.ok(&patient.identity, &to_b);
+    let _: Value = town.ok(&admin_b, &accept);
+    let moved = certified_by("HospitalBMSP", &patient.identity);
+    // Cancelling the next move resumes the unfinished one.
+    for call in [to_a, to_a, to_b] {
+        let _: Value = town.ok(&moved, &call);
+    }
+    assert!(!town.ok::<Move>(&admin_b, &move_on).is_done());
+
+    let _: Value = town.ok(&moved, &to_a);
+    let _: Value = town.ok(&admin_a, &accept);
+    town.refused(&admin_b, &move_on, "CR-CC-030");
+    assert!((0..10).any(|_| town.ok::<Move>(&admin_a, &move_on).is_done()));
+    let mine: Page<Record> = town.ok(&patient.identity, &["records:ListMine", "", "9"]);
+    assert_eq!(Vec::from_iter(mine.items.iter().map(|it| it.home.as_str())), ["HospitalAMSP"; 3]);
 }
 
 struct Drive {
