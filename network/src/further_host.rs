@@ -13,7 +13,7 @@ mod status;
 
 pub(crate) use add::{Addition, add, catch_up};
 pub(crate) use anchors::remove;
-pub(crate) use custodian::{create_first_key, require_shared_key};
+pub(crate) use custodian::{create_first_key, refuse_other_key, require_shared_key};
 pub(crate) use export::Export;
 pub(crate) use relist::relist_if_restored;
 pub(crate) use status::{problems, replicas};

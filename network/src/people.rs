@@ -113,6 +113,7 @@ pub async fn register_organisation(session: &Session, channel: &str, name: &str)
     // An endorser that does not know the organisation yet would refuse its custodian.
     chain::settle(session, channel).await?;
     let node = session.file().peer_of(name)?;
+    Box::pin(crate::further_host::refuse_other_key(session, channel, node)).await?;
     let at = PeerAt { channel: session.connect(node, admin)?, address: node.address.clone() };
     let vault = Vault::new(&at, &node.msp_id, channel, session.signer(admin)?);
     retry(|| register_custodian(&contract, &vault)).await.map_err(|error| from_sdk(&error))

@@ -13,7 +13,7 @@ use crate::session::{Session, from_sdk};
 use crate::state::host::newest_kept;
 use crate::state::{ChannelEntry, NodeEntry};
 
-const TIMEOUT: Duration = Duration::from_secs(3);
+pub(super) const TIMEOUT: Duration = Duration::from_secs(3);
 
 /// One peer's vault on one channel.
 #[derive(Serialize)]

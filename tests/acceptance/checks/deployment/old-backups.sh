@@ -36,6 +36,7 @@ lose_second_vault() {
   (umask 077; head -c 32 /dev/urandom > Second/$VAULT/custodian.key)
   on Second network up --detach
   eventually refused "custodian.key differs" on Second peer status
+  refused "custodian.key differs" on Second identity register stand-in --role practitioner
   on Second network down
   cp Hospital/$VAULT/custodian.key Second/$VAULT
   on Second network up --detach
