@@ -18,7 +18,7 @@ mod genesis;
 mod health;
 pub mod host;
 mod init;
-mod lost_chain;
+pub(crate) mod lost_chain;
 pub(crate) mod lost_circle;
 pub(crate) mod moves;
 mod newcomer;

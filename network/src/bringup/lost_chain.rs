@@ -1,6 +1,6 @@
 //! Gives the chain back to orderers that have lost it, before they start (decision 41).
 //!
-//! Place in the flow: the first step of `start`. An orderer without data begins with the genesis block. If most consenters
+//! Place in the flow: the first step of `start`, and of a host's orderer. An orderer without data begins with the genesis block. If most consenters
 //! did that, they would order a second chain beside the one that followers and peers hold. So they first get the blocks
 //! that the other nodes in this network directory have.
 
@@ -13,6 +13,7 @@ use carecord_proto::common::Block;
 
 use crate::configuring;
 use crate::error::{Failure, Outcome};
+use crate::node::config::NodeConfig;
 use crate::output::Output;
 use crate::process::Process;
 use crate::snapshots::LEDGERS;
@@ -51,29 +52,48 @@ pub(super) fn restore(file: &NetworkFile, starting: &[&NodeEntry], output: Outpu
         }
         let others = file.nodes_of("orderer").chain(file.nodes_of("peer"));
         for holder in others.filter(|node| lost.iter().all(|it| it.name != node.name)) {
-            restore_from(holder, channel, &lost, output)?;
+            let is_running = Process::of_file(&holder.pid_file).is_some();
+            restore_from((holder, is_running), channel, &lost, &|it| output.note(it))?;
+        }
+    }
+    Ok(())
+}
+
+/// Copies the blocks of a host's peer for each channel that its orderer would otherwise begin again from the genesis block.
+pub(crate) fn restore_own(file: &NetworkFile, config: &NodeConfig) -> Outcome<()> {
+    let Ok(orderer) = file.own_node(&config.name) else { return Ok(()) };
+    let was_interrupted = orderer.data_dir.with_file_name(SCRATCH).exists();
+    for channel in file.channels.iter().filter(|it| config.channels.contains(&it.genesis_file)) {
+        let is_lost = channel.orderers.contains(&orderer.name)
+            && (was_interrupted || !log_of(orderer, &channel.name).exists())
+            && Import::is_needed(&orderer.data_dir, &channel.name)
+                .map_err(|it| Failure::node(&orderer.name, &it))?;
+        for peer in file.nodes_of("peer").filter(|_| is_lost) {
+            // A supervisor can start the peer at any moment.
+            restore_from((peer, true), channel, &[orderer], &|it| tracing::warn!("{it}"))?;
         }
     }
     Ok(())
 }
 
 fn restore_from(
-    holder: &NodeEntry,
+    (holder, may_run): (&NodeEntry, bool),
     channel: &ChannelEntry,
     lost: &[&NodeEntry],
-    output: Output,
+    note: &dyn Fn(&str),
 ) -> Outcome<()> {
     let log = log_of(holder, &channel.name);
     let (Some(first), true) = (lost.first(), is_log(&log)) else { return Ok(()) };
     let scratch = first.data_dir.with_file_name(SCRATCH);
     let genesis = configuring::genesis(channel)?;
     let (name, from) = (&channel.name, &holder.name);
-    let outcome =
-        Source::open(holder, &log, &scratch).map_err(NotCopied::Source).and_then(|source| {
+    let outcome = Source::open(holder, may_run, &log, &scratch)
+        .map_err(NotCopied::Source)
+        .and_then(|source| {
             lost.iter().try_for_each(|orderer| {
                 if let Some(height) = source.copy_to(&orderer.data_dir, name, &genesis)? {
                     let to = &orderer.name;
-                    output.note(&format!(
+                    note(&format!(
                         "{to} got channel {name} from {from}, up to block {}",
                         height - 1
                     ));
@@ -86,7 +106,7 @@ fn restore_from(
         Ok(()) => Ok(()),
         Err(NotCopied::Target(error)) => Err(Failure::node(&format!("orderers of {name}"), &error)),
         Err(NotCopied::Source(cause)) => {
-            output.note(&format!("channel {name} cannot be copied from {from}: {cause}"));
+            note(&format!("channel {name} cannot be copied from {from}: {cause}"));
             Ok(())
         }
     }
@@ -101,9 +121,9 @@ fn log_of(node: &NodeEntry, channel: &str) -> PathBuf {
 
 impl Source {
     /// Opens the log of a stopped node in place, and a copy of the log of a running one.
-    fn open(node: &NodeEntry, log: &Path, scratch: &Path) -> Result<Self, String> {
+    fn open(node: &NodeEntry, may_run: bool, log: &Path, scratch: &Path) -> Result<Self, String> {
         let mut path = log;
-        if Process::of_file(&node.pid_file).is_some() {
+        if may_run {
             let _ = std::fs::remove_dir_all(scratch);
             copy(log, scratch, None).map_err(|it| it.to_string())?;
             path = scratch;

@@ -29,10 +29,12 @@ pub(super) async fn run(config: &NodeConfig, path: &Path, observed: &Observed) -
     let metrics = OrdererMetrics::new(observed.registry.clone());
     let genesis = config.genesis_blocks()?;
     let identity = config.identity()?;
-    let settings = Config {
-        asks_for_readmission: host_of(path).is_some(),
-        ..orderer_config(config, &identity)?
-    };
+    let host = host_of(path);
+    if let Some(host) = &host {
+        crate::bringup::lost_chain::restore_own(&host.read()?, config)?;
+    }
+    let settings =
+        Config { asks_for_readmission: host.is_some(), ..orderer_config(config, &identity)? };
     let mut orderer = Orderer::start(settings, &genesis, metrics)
         .await
         .map_err(|error| failed(config, &error))?;
