@@ -11,6 +11,7 @@ mod host;
 mod ledger;
 mod local;
 pub(crate) mod members;
+mod removal;
 pub(crate) mod shares;
 pub(crate) mod status;
 pub(crate) mod watch;
@@ -29,6 +30,7 @@ use crate::people;
 use crate::session::Session;
 pub(crate) use agreement::Agreement;
 pub(crate) use ledger::Main;
+pub(crate) use removal::refuse_lost_records;
 
 const PATIENCE: Duration = Duration::from_secs(60);
 const PAUSE: Duration = Duration::from_secs(1);

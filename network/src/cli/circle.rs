@@ -8,6 +8,7 @@ use carecord_health::vocabulary::OrgKind;
 use clap::Subcommand;
 use serde_json::json;
 
+use crate::backup::status::BackupStatus;
 use crate::cli::host;
 use crate::cli::target::Chain;
 use crate::codes::Code;
@@ -17,6 +18,9 @@ use crate::output::{Output, table};
 use crate::session::{Session, from_sdk};
 use crate::wallet::Wallet;
 use crate::{circles, people};
+
+const NO_BACKUP: &str = "this host has no backup. If it is lost, the circle's claims cannot be opened. \
+    See `carecord backup schedule --help`";
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Circle {
@@ -91,6 +95,13 @@ impl Circle {
             Self::Enter { person, with, .. } => Some(enter(&session, parent, person, with).await?),
             Self::List { .. } => None,
         };
+        let has_joined = matches!(self, Self::Create { .. } | Self::Join { .. });
+        if has_joined
+            && session.file().is_host()
+            && BackupStatus::of(session.dir()).last_unix_s.is_none()
+        {
+            output.warning(NO_BACKUP);
+        }
         list(&chain.open()?, shown.as_deref(), output);
         Ok(())
     }

@@ -135,7 +135,7 @@ pub(crate) async fn has_patients(main: Main<'_>, organisation: &str) -> Outcome<
     has_residents(main, &main.home(organisation).await?).await
 }
 
-async fn has_residents(main: Main<'_>, home: &Home) -> Outcome<bool> {
+pub(super) async fn has_residents(main: Main<'_>, home: &Home) -> Outcome<bool> {
     let (own, mut after) = (&main.reader()?.organisation, String::new());
     loop {
         let page = main.call(own, calls::homes::residents(&home.hospital, &after)).await?;

@@ -120,5 +120,8 @@ pub(super) fn move_home(play: &mut Play<'_>) -> Result<(), String> {
     play.by("returned").own().call("records:Transfer", |c| args![c.org("visited-admin")])?;
     play.by("visited-admin").org().call("records:AcceptTransfer", |c| args![c.id("patient")])?;
     play.by("visited-admin").org().call("records:MoveOn", |c| args![c.id("patient"), "10"])?;
+    play.by("visited-admin")
+        .public("it names only hospitals")
+        .call("records:Endangered", |_| args!["[]", ""])?;
     Ok(())
 }

@@ -101,7 +101,7 @@ pub(super) const ROUTES: &[(&str, Route, &str)] = &[
     ("passport", Any, "Lapsed"),
     ("questions", Main, "OpenPool NameAnswerer Join Leave Pools Joined Members Ask Answer Get"),
     ("questions", Main, "Mine"),
-    ("records", Main, "Transfer AcceptTransfer MoveOn"),
+    ("records", Main, "Transfer AcceptTransfer MoveOn Endangered"),
     ("records", Own, "Hide Unhide OpenMine ListMine ListClosedTo Kept GrantWrite RevokeWrite"),
     ("records", Patient(at(0, "patient")), "Add"),
     ("records", Patient(at(0, "")), "OpenMany Browse Written ListWritten GetScreening"),

@@ -18,7 +18,7 @@ use crate::{
     records::{keepers, office::requests::use_correction, retention},
     state_keys::records as keys,
     store,
-    vocabulary::{Effect, Verb},
+    vocabulary::{Effect, Role, Verb},
 };
 
 /// The ciphertext format: AES-256-GCM in STREAM of 64 KiB segments.
@@ -118,6 +118,7 @@ pub(super) fn add(context: &mut Context<'_>, new: NewRecord) -> Result<Record, C
 ///
 /// Readers can open only the newest version, so the right to add records is not enough. The caller is the patient, the record's
 /// author, a records officer who corrects it, or has a `submit` grant that names it. A legal hold prevents a new version.
+/// A retention period prevents one by a patient or guardian.
 pub(super) fn add_version(
     context: &mut Context<'_>,
     new: NewVersion,
@@ -138,6 +139,11 @@ pub(super) fn add_version(
     }
     if record.status != RecordStatus::Active {
         return Err(error::STATE.because("the record is retracted"));
+    }
+    if author.role == Role::Patient && retention::against_erasure(context, &record)?.until.is_some()
+    {
+        return Err(error::RETAINED
+            .because("a patient cannot replace a retained record: add another record"));
     }
     if record.version >= VERSIONS_MAX {
         return Err(error::LIMIT.because("the record has 1000 versions: add another record"));

@@ -207,6 +207,16 @@ fn moving(contract: Contract) -> Contract {
             .roles(ADMIN)
             .errors(&[ORG, ABSENT, STATE, codes::VALUE]),
         )
+        .function(
+            Function::evaluate(
+                "Endangered",
+                "lists the hospitals whose patients would lose records on the main channel if these organisations left",
+                &["leaving", "after"],
+                super::keepers::endangered,
+            )
+            .roles(ADMIN)
+            .errors(&[codes::VALUE]),
+        )
 }
 
 fn permitting(contract: Contract) -> Contract {
@@ -281,7 +291,7 @@ fn writing(contract: Contract) -> Contract {
                 add::add_version,
             )
             .roles(&["patient", "practitioner", "auditor"])
-            .errors(&[HELD, PERSON, ABSENT, TAKEN, STATE, LIMIT, codes::VALUE])
+            .errors(&[HELD, RETAINED, PERSON, ABSENT, TAKEN, STATE, LIMIT, codes::VALUE])
             .events(&[RECORD_VERSION_ADDED]),
         )
         .function(

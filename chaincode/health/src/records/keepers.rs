@@ -3,6 +3,8 @@
 //! Each keeps one share of every wrap, any two of which open it (decision 14). The others come in the order of
 //! SHA-256(record id ‖ MSP id) among the organisations registered at that time, and stay: their places number the shares.
 
+use std::collections::BTreeSet;
+
 use carecord_chaincode::{Context, ContractError};
 use sha2::{Digest, Sha256};
 
@@ -10,11 +12,16 @@ use crate::{
     home,
     ids::{Id, MspId},
     model::{Orgs, Record},
+    page::{self, Page},
     state_keys,
 };
 
 /// How many organisations keep a record's wraps, if there are as many.
 pub const KEEPERS: usize = 3;
+/// How many of them open a record.
+const NEEDED: usize = 2;
+/// How many records one call of `Endangered` looks at.
+const SCANNED: usize = 1_000;
 
 /// Gives a record the keepers that it lacks: at first, or because there were too few organisations then.
 pub(super) fn complete(
@@ -37,6 +44,27 @@ pub(super) fn complete(
     record.keepers.extend(others);
     record.keepers.truncate(KEEPERS);
     Ok(())
+}
+
+/// `Endangered(leaving, after)`: a page can be empty although more follow. Records that are already lost do not count.
+pub(super) fn endangered(
+    context: &mut Context<'_>,
+    leaving: Vec<MspId>,
+    after: String,
+) -> Result<Page<MspId>, ContractError> {
+    let (all, mut hospitals) =
+        (page::index(context, "record", &[], &after, SCANNED)?, BTreeSet::new());
+    for id in all.items.into_iter().flatten().filter_map(Id::new) {
+        let record: Option<Record> = context.get(&state_keys::records::record(&id))?;
+        let Some(Record { mut keepers, home, .. }) = record else { continue };
+        let needed = keepers.len().min(NEEDED);
+        keepers.retain(|it| context.stub().is_member(it.as_str()));
+        let staying = keepers.iter().filter(|it| !leaving.contains(it)).count();
+        if staying < needed && needed <= keepers.len() {
+            hospitals.insert(home);
+        }
+    }
+    Ok(Page { items: hospitals.into_iter().collect(), next: all.next })
 }
 
 fn place(record: &Id, org: &MspId) -> [u8; 32] {

@@ -207,14 +207,8 @@ fn the_law_does_not_keep_what_another_patient_wrote() {
 #[test]
 fn the_law_keeps_what_others_wrote_from_the_latest_entry_on() {
     let mut house = House::new();
-    house.law("clinical", 10, 0);
     let record = house.record();
-    let own = {
-        let new = new_record(&house.patient.id);
-        let _: Value = house.town.ok(&house.patient.identity, &["records:Add", &new.to_string()]);
-        new["id"].as_str().unwrap().to_owned()
-    };
-    house.erase(&own);
+    let own = add_record(&mut house.town, &house.patient, &house.patient.id);
     house.town.ledger.now += 3 * YEAR;
     let args = ["records:AddVersion", &version(&record, 2)];
     let _: Value = house.town.ok(&house.author.identity, &args);
@@ -224,6 +218,8 @@ fn the_law_keeps_what_others_wrote_from_the_latest_entry_on() {
     house.town.ledger.now += YEAR;
     let args = ["records:AddVersion", &version(&record, 3)];
     let _: Value = house.town.ok(&house.patient.identity, &args);
+    house.law("clinical", 10, 0);
+    house.erase(&own);
     assert_eq!(house.kept(&record).until, Some(until));
     house.town.ledger.now = until - 1;
     house.not_erased(&record, "CR-CC-052");

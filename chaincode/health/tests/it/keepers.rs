@@ -323,3 +323,22 @@ fn only_auditors_and_regulators_see_refusals() {
     let may = |person: &Person| access::is_auditor(&State(&town), &hash(person));
     assert!(may(&auditor) && !may(&author) && !may(&patient));
 }
+
+#[test]
+fn a_record_is_endangered_only_by_the_removal_that_leaves_one_holder() {
+    let mut town = Town::new();
+    people!(town: patient);
+    let record: Record =
+        town.ok(&patient.identity, &["records:Add", &new_record(&patient.id).to_string()]);
+    let (admin, holders) = (town.admin_a.clone(), &record.keepers);
+    let endangered = |town: &mut Town, leaving: &[MspId]| {
+        town.ok::<Value>(&admin, &["records:Endangered", &json!(leaving).to_string(), ""])["items"]
+            .take()
+    };
+    assert_eq!(endangered(&mut town, &holders[2..]), json!([]));
+    assert_eq!(endangered(&mut town, &holders[1..]), json!(["HospitalAMSP"]));
+    town.ledger.removed.insert(holders[1].to_string());
+    assert_eq!(endangered(&mut town, &holders[2..]), json!(["HospitalAMSP"]));
+    town.ledger.removed.insert(holders[2].to_string());
+    assert_eq!(endangered(&mut town, &holders[..1]), json!([]));
+}

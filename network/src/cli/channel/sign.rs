@@ -113,6 +113,9 @@ impl Submit {
             configuring::envelope(&proposal.channel, signer.as_ref(), update, signatures)?;
         let own = configuring::signer_of(user);
         configuring::refuse_dangers(&current, &envelope, &own, self.force)?;
+        if !self.force {
+            Box::pin(crate::homes::refuse_lost_records(&session, &current, &envelope)).await?;
+        }
         let changes = effect(&current, &proposal).unwrap_or_default();
         let patience = Duration::from_secs(self.timeout);
         let (done, nodes) = match Point::of(&proposal.update) {

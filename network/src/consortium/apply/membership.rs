@@ -92,6 +92,7 @@ impl Run<'_> {
             all_of(fetched.into_iter().filter_map(Result::err))?;
         }
         configuring::refuse_dangers(current, &envelope, &admin.msp_id, false)?;
+        Box::pin(crate::homes::refuse_lost_records(session, current, &envelope)).await?;
         configuring::submit(session, file.channel(None)?, admin, current, &envelope).await
     }
 }

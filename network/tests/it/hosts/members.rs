@@ -16,7 +16,10 @@ fn a_latecomer_joins_with_a_file_older_than_the_configuration_and_its_card_is_re
     hosts.carry(&["A"], "");
     hosts.join_all(&["B"], "care.network");
     hosts.run("B", "identity register bob --role patient");
+    hosts.run("B", "record add B.card --as bob");
     hosts.run("B", "org leave --out u.update");
+    hosts.run("B", "org approve u.update --out early.B");
+    hosts.refuses("A", "org submit u.update early.B", &["CR-CFG-004", "move the patients of B"]);
     hosts.carry(&["A", "B"], "--force");
     hosts.refuses(
         "A",
@@ -154,7 +157,7 @@ fn a_circle_among_hosts_is_joined_by_its_two_members_and_learns_of_no_patient_un
     hosts.refuses("B", "circle join c", &["this circle belongs to A and I"]);
     std::thread::scope(|scope| {
         scope.spawn(|| hosts.run("I", "circle create A --out again --timeout 120"));
-        hosts.run("A", "circle join c --timeout 120");
+        assert!(hosts.says("A", "circle join c --timeout 120").contains("this host has no backup"));
     });
     hosts.run("I", plan);
     let enroll = format!("claim enroll {alice} --plan plan --as clerk");
@@ -179,4 +182,19 @@ fn the_verdict_follows_the_peers_and_the_last_needed_one_is_not_restarted() {
     assert_eq!(verdict(), [false, false]);
     hosts.refuses("A", "network status", &["the key shares at B and C are needed"]);
     hosts.until(|| hosts.read("A/logs/peer.log").contains("records cannot be stored and opened"));
+}
+
+#[test]
+fn an_orderer_that_a_supervisor_starts_without_its_data_continues_the_chain() {
+    let hosts = Hosts::founded(&["A"]);
+    hosts.run("A", "network down");
+    std::fs::remove_dir_all(hosts.path("A/nodes/orderer/data")).unwrap();
+    let line =
+        format!("node run orderer --config {}", hosts.path("A/nodes/orderer/node.toml").display());
+    let mut orderer = hosts.command("A", &line).spawn().unwrap();
+    hosts.until(|| hosts.path("A/nodes/orderer/pid").exists());
+    hosts.run("A", "network up --detach");
+    hosts.run("A", "identity register alice --role patient");
+    orderer.kill().unwrap();
+    orderer.wait().unwrap();
 }

@@ -1,9 +1,10 @@
-//! Withdrawing a record within its retention period.
+//! Withdrawing or replacing a record within its retention period.
 
 use carecord_chaincode::test_util::TestIdentity;
+use carecord_health::model::Record;
 use carecord_health::motion::MOTION_SECONDS_MAX;
 
-use super::House;
+use super::{House, version};
 use crate::town::{YEAR, opens};
 
 #[test]
@@ -41,4 +42,16 @@ fn nobody_withdraws_a_retained_record_alone_through_its_source() {
     house.town.ok::<()>(author, &["records:Derive", &retained, &source]);
     house.town.refused(author, &["records:Withdraw", &source], "CR-CC-056");
     house.town.ok::<()>(author, &["records:Withdraw", &unrelated]);
+}
+
+#[test]
+fn only_staff_replace_a_record_within_its_retention_period() {
+    let mut house = House::new();
+    house.law("clinical", 1, 0);
+    let record = house.record();
+    house.town.ok::<Record>(&house.author.identity, &["records:AddVersion", &version(&record, 2)]);
+    let replace = ["records:AddVersion", &version(&record, 3)];
+    house.town.refused(&house.patient.identity, &replace, "CR-CC-052");
+    house.town.ledger.now += 3 * YEAR;
+    house.town.ok::<Record>(&house.patient.identity, &replace);
 }

@@ -292,6 +292,14 @@ pub fn move_on(patient_id: &model::ids::Id, limit: u32) -> Call<model::records::
     Call::submit("records:MoveOn", vec![encode(patient_id), encode(limit)])
 }
 
+/// Lists the hospitals whose patients would lose records on the main channel if these organisations left.
+///
+/// Roles: `hospital-admin`.
+/// The call evaluates `records:Endangered`.
+pub fn endangered(leaving: &[model::ids::MspId], after: &str) -> Call<model::page::Page<model::ids::MspId>> {
+    Call::evaluate("records:Endangered", vec![encode(leaving), encode(after)])
+}
+
 /// Records how long ago the caller last read a source system whole.
 ///
 /// Roles: `practitioner`.

@@ -187,6 +187,7 @@ impl Model {
                     && record.status == Status::Active
                     && self.may_write(by, record.owner)
                     && (is_owner || !record.is_hidden)
+                    && !(is_owner && record.is_retained())
             }
             OnRecord::Hide | OnRecord::Unhide => is_owner,
             OnRecord::Retract => is_owner && !record.is_from_duplicate,
