@@ -8,7 +8,7 @@ import { fromFolder } from "../../sdk/javascript/src/node/index.js";
 import { pause } from "../../sdk/javascript/src/wire/patience.js";
 import { network } from "../../sdk/javascript/test/network.js";
 import { ehr, patient, result } from "../../sdk/systems/test/ehr.js";
-import { ndjson } from "../../sdk/systems/test/scene.js";
+import { ndjson, VISIT } from "../../sdk/systems/test/scene.js";
 import {
   confirmAtDesk,
   connectHospital,
@@ -289,6 +289,63 @@ for (const kind of ["server", "file"])
     await request(doctor, "undo", { patient: her.id });
     assert.deepEqual(await synced(), []);
   });
+
+/** The record that holds a result. */
+async function recordWith({ person }, result) {
+  for (const record of await all(person.contracts.records.listMine))
+    if (textOf((await person.records.open(record.id, "PATRQT")).content).includes(`"${result}"`)) return record;
+}
+
+test("an undo also removes a stranger's chart that the patient has hidden, or no longer lets sync write", async (t) => {
+  const [her, first, second] = [await newPatient(), newDetails(), newDetails()];
+  const resources = [...registered("1", first.recordNumber), ...registered("2", second.recordNumber)];
+  const sync = await syncing(t, "file", resources, "doctor-a");
+  const synced = () => sync().then(() => resultsOf(her));
+  await connectHospital(her, doctor.person.org);
+  await confirmAtDesk(doctor, her.id, first);
+  await sync();
+  await her.person.records.hide(await recordWith(her, "of-1"));
+  await request(doctor, "undo", { patient: her.id });
+  await confirmAtDesk(doctor, her.id, second);
+  assert.deepEqual(await synced(), ["of-2"]);
+  await her.person.contracts.records.revokeWrite(doctor.person.org);
+  assert.deepEqual(await synced(), ["of-2"]);
+  await request(doctor, "undo", { patient: her.id });
+  assert.deepEqual(await synced(), []);
+  await connectHospital(her, doctor.person.org);
+  await confirmAtDesk(doctor, her.id, second);
+  assert.deepEqual(await synced(), ["of-2"]);
+});
+
+test("a hidden visit stays hidden when its record number moves to a linked account", async (t) => {
+  const [old, kept, officer] = [await newUser("patient"), await newPatient(), await newUser("auditor")];
+  const details = newDetails();
+  const resources = [
+    ...registered("1", details.recordNumber),
+    VISIT,
+    result("private", "1", { encounter: { reference: "Encounter/e" } }),
+  ];
+  const sync = await syncing(t, "server", resources, "doctor-a");
+  for (const account of [old, kept]) await connectHospital(account, doctor.person.org);
+  await confirmAtDesk(doctor, old.id, details);
+  await sync();
+  const visit = await recordWith(old, "private");
+  await old.person.records.hide(visit);
+  for (const as of ["registrar-a", "registrar-b"]) await net.run("office", "appoint", officer.name, "--as", as);
+  const link = ["office", "link", old.name, "--to", kept.name, "--evidence", net.file("proof.txt", "photo ID"), "--as"];
+  await assert.rejects(net.run(...link, officer.name));
+  await net.run(...link, "registrar-b");
+  await net.run("record", "list", "--as", kept.name);
+  await request(doctor, "undo", { patient: old.id });
+  await confirmAtDesk(doctor, kept.id, details);
+  await sync();
+  assert.deepEqual((await resultsOf(kept)).sort(), ["of-1", "private"]);
+  const { id, hidden } = await recordWith(kept, "private");
+  assert.deepEqual([id, hidden], [visit.id, true]);
+  await net.run("office", "reopen", old.name, "--as", officer.name);
+  await sync("--all");
+  assert.notEqual((await recordWith(kept, "private")).id, visit.id);
+});
 
 test("a permit to a hospital shows confirmations neither to its patients nor to a blocked clinician", async () => {
   const [made, fellow, until] = [

@@ -106,6 +106,9 @@ pub(crate) struct Known {
     /// When the export in the directory was made, if it said so. Seconds since 1970.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) exported: Option<i64>,
+    /// Their confirmed record number as `system|value`, if nothing else maps them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) confirmed: Option<String>,
 }
 
 /// What a source has of somebody.

@@ -17,6 +17,7 @@ use carecord_health::ids::Id;
 use carecord_sdk::spreadsheet::table;
 use serde_json::Value;
 
+use super::Known;
 use crate::resource::{items, name, target, word};
 use birth_dates::BirthDates;
 
@@ -89,6 +90,21 @@ impl Links {
         let Some(dates) = &self.birth_dates else { return Ok(()) };
         let is_mapped = patients.iter().any(|it| self.mapped(it).contains(person));
         if is_mapped { Ok(()) } else { dates.check(person, born, patients) }
+    }
+
+    /// The mark of the confirmation that maps these Patients to the person, if nothing else does.
+    pub(super) fn sole_confirmation(&self, person: &Id, patients: &[&Value]) -> Option<String> {
+        let is_mapped = patients.iter().any(|it| self.mapped(it).contains(person));
+        let mut marks = self.marks(person).into_iter();
+        marks.find(|it| !is_mapped && self.confirmed.get(it) == Some(person))
+    }
+
+    /// Whether a chart was copied under a confirmation that has been undone and not repeated.
+    pub(crate) fn is_misfiled(&self, person: &Id, known: &Known) -> bool {
+        known.confirmed.as_ref().is_some_and(|mark| {
+            self.undone.get(person).is_some_and(|it| it.contains(mark))
+                && !self.marks(person).contains(mark)
+        })
     }
 
     /// When this changes, the person must be read again.

@@ -124,7 +124,9 @@ impl<'a> People<'_, 'a> {
         }
         let earlier = known.searches.iter().filter(|(name, _)| known.names.contains(*name));
         let searches = earlier.chain(&files.searches).map(|(name, it)| (name.clone(), it.clone()));
+        let patients = Vec::from_iter(family.iter().filter_map(|it| self.sorted.patients.get(*it)));
         *known = Known {
+            confirmed: self.register.links.sole_confirmation(person, &patients),
             patients: family.into_iter().map(str::to_owned).collect(),
             names: by_name.keys().cloned().collect(),
             by_list: self.register.links.is_from_file(person),
@@ -154,6 +156,11 @@ impl<'a> People<'_, 'a> {
             Gap::new(Extent::Resource(name.clone()), Cause::Vanished, name, why)
         }));
         gaps
+    }
+
+    /// See [`Links::is_misfiled`].
+    pub(crate) fn is_misfiled(&self, person: &Id, known: &Known) -> bool {
+        self.register.links.is_misfiled(person, known)
     }
 
     /// Whether the server answers 404 for the person's Patients, which it may also do for a patient it hides.

@@ -1,6 +1,7 @@
 //! What a synchronisation remembers: how far it has read, and a page for each patient. Each file is whole or absent.
 //!
-//! A journal that is lost costs a new version of each record and nothing else, since the records' ids come of the writer's wallet.
+//! A journal that is lost costs a new version of each record, since the records' ids come of the writer's wallet. Only the ids
+//! in [`Written::record`] cannot be derived again.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
@@ -62,6 +63,9 @@ pub(super) struct Page {
     /// The orphaned records that were emptied. `None` if the journal has never lost track of a record.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) orphans: Option<BTreeSet<Id>>,
+    /// The records that hold another person's data, and are not withdrawn yet.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(super) misfiled: BTreeSet<Id>,
 }
 
 /// A part of a chart, and its record.
@@ -77,6 +81,25 @@ pub(super) struct Written {
     /// The addresses of the resources that it held until the source deleted them, by their names.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) deleted: BTreeMap<String, String>,
+    /// The record's id, if it is not derived from the patient and the part's name.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) record: Option<Id>,
+    /// The duplicate account from which the record came.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) origin: Option<Id>,
+}
+
+impl Page {
+    /// The duplicate accounts whose records this page continues.
+    pub(super) fn origins(&self) -> BTreeSet<Id> {
+        self.parts.values().filter_map(|it| it.origin.clone()).collect()
+    }
+
+    /// Keeps a part under a name that no resource is placed in. If its record is open, it is emptied. If it is closed, its
+    /// resources stay out of all other records.
+    pub(super) fn set_aside(&mut self, name: &str, record: Id, written: Written) {
+        self.parts.insert(format!("{name} {record}"), Written { record: Some(record), ..written });
+    }
 }
 
 impl Journal {

@@ -1,5 +1,7 @@
 //! One round: who is due, and each of them in turn. One who fails keeps nobody else from it.
 
+mod accounts;
+
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -57,6 +59,8 @@ pub(super) struct Rounds {
     lists: (Lists, i64),
     /// Since when and for how long.
     resting: BTreeMap<Id, (Instant, Duration)>,
+    /// When each patient's misfiled records last could not all be withdrawn.
+    withdrawals: BTreeMap<Id, Instant>,
     /// Whether a part of the directory or export was unreadable when it was last read.
     is_source_faulty: bool,
 }
@@ -82,6 +86,7 @@ impl Rounds {
             seen,
             lists,
             resting,
+            withdrawals: BTreeMap::new(),
             is_source_faulty: false,
         }
     }
@@ -120,8 +125,10 @@ impl Rounds {
             let rest = self.resting.remove(&person).map_or(REST, |(_, it)| REST_MAX.min(it * 2));
             self.resting
                 .extend(page.read.is_none().then(|| (person.clone(), (Instant::now(), rest))));
+            self.distrust_duplicates(&page)?;
             self.journal.pages.insert(person, page);
         }
+        report.absorb(Box::pin(self.withdraw_misfiled(&links, incomplete.is_none())).await?);
         self.options.is_all_due = false;
         report.leave(None, Box::pin(self.announce(&allowing, now, begun)).await);
         self.resting.retain(|person, _| self.roster.has(person));
@@ -255,13 +262,15 @@ impl Rounds {
     ) -> (Report, Vec<(Id, Page)>) {
         let counts = BTreeMap::from_iter(channels.values().map(|it| (it, Cell::new(0))));
         let unreached = |person: &Id| &counts[&channels[person]];
+        let former =
+            Vec::from_iter(self.journal.pages.iter().filter(|(it, _)| !channels.contains_key(*it)));
         let one = async |person: &&Id| {
             let mut page = Page {
                 read: None,
                 marks: links.revision(person),
                 ..self.journal.pages.get(*person).cloned().unwrap_or_default()
             };
-            let update = self.update(person, now);
+            let update = self.update(person, &former, now);
             let done = match (&self.source, people) {
                 (Source::Patients(server), _) => {
                     of_server(&update, (server, links), &mut page).await
@@ -298,7 +307,12 @@ impl Rounds {
         (reports.into_iter().sum(), pages)
     }
 
-    fn update<'a>(&'a self, person: &'a Id, now: i64) -> Update<'a> {
+    fn update<'a>(
+        &'a self,
+        person: &'a Id,
+        former: &'a [(&'a Id, &'a Page)],
+        now: i64,
+    ) -> Update<'a> {
         let Options { is_once, is_all_due, accepts_deletions, .. } = self.options;
         let server = match &self.source {
             Source::Patients(server) | Source::Export(server, ..) => Some(server),
@@ -309,6 +323,7 @@ impl Rounds {
             writer: &self.writer,
             journal: &self.journal,
             person,
+            former,
             server,
             times,
             accepts_deletions,

@@ -35,6 +35,8 @@ pub(super) struct Update<'a> {
     pub(super) writer: &'a Writer,
     pub(super) journal: &'a Journal,
     pub(super) person: &'a Id,
+    /// The accounts that are no longer synchronised.
+    pub(super) former: &'a [(&'a Id, &'a Page)],
     /// Where attachments are fetched.
     pub(super) server: Option<&'a Server>,
     /// The time now, and from when on a fetched attachment counts as current. Seconds since 1970.
@@ -96,6 +98,8 @@ impl Update<'_> {
                 return Ok(report);
             }
         };
+        Box::pin(self.follow_account(people, (&mut known, is_gone), page)).await?;
+        let before = page.known.clone();
         let common = if is_gone { &[][..] } else { &people.sorted.absences.common };
         let mut draft =
             self.draft(&chart, (people, &copy, page), (!is_gone).then_some((&before, &known)));
@@ -117,6 +121,24 @@ impl Update<'_> {
         report.miss(Some(self.person), &gaps);
         report.leave(Some(self.person), left_out);
         Ok(report)
+    }
+
+    /// Applies links between accounts and an undone confirmation to `page`. `known` is what the source has now.
+    async fn follow_account(
+        &self,
+        people: &People<'_, '_>,
+        (known, is_gone): (&mut Known, bool),
+        page: &mut Page,
+    ) -> Outcome<()> {
+        let is_other_chart = is_gone || known.patients.is_disjoint(&page.known.patients);
+        if is_other_chart && people.is_misfiled(self.person, &page.known) {
+            // Records that have returned to another account must not be withdrawn.
+            self.writer.follow_links((self.person, page), &[], known).await?;
+            self.writer.mark_hidden_as_misfiled(self.person, page).await?;
+            known.confirmed.take_if(|_| is_gone);
+        }
+        let former = if is_gone { &[] } else { self.former };
+        self.writer.follow_links((self.person, page), former, known).await
     }
 
     /// Leaves the records as they are, and tells their readers that they may be out of date.

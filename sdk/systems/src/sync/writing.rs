@@ -1,5 +1,7 @@
 //! Makes one patient's records equal to the parts of their chart. It can be broken off anywhere: the journal says first what is to happen.
 
+mod linked;
+mod misfiled;
 mod orphans;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -48,7 +50,7 @@ impl Writer {
         // A notice may be there although the journal was lost.
         let names =
             BTreeSet::from_iter(page.parts.keys().map(String::as_str).chain([notice::PART]));
-        let ids = Vec::from_iter(names.iter().map(|name| self.id(patient, name)));
+        let ids = Vec::from_iter(names.iter().map(|name| self.record(patient, page, name)));
         let open = ledger(|| self.me.written(patient, &ids)).await?;
         let open = BTreeSet::from_iter(open.into_iter().map(|it| it.id));
         let named = names.into_iter().zip(&ids).filter(|(_, id)| open.contains(id));
@@ -69,7 +71,8 @@ impl Writer {
             return Ok(());
         }
         let names = page.parts.keys().map(String::as_str).chain(KINDS);
-        let names = BTreeMap::from_iter(names.map(|it| (self.id(patient, it), it.to_owned())));
+        let names =
+            BTreeMap::from_iter(names.map(|it| (self.record(patient, page, it), it.to_owned())));
         let ids = Vec::from_iter(names.keys().cloned());
         let records = ledger(|| self.me.written(patient, &ids)).await?;
         if page.is_unverified || !records.is_empty() {
@@ -140,8 +143,11 @@ impl Writer {
         report: &mut Report,
     ) -> Outcome<Vec<(String, &'static str)>> {
         let (mut stuck, mut failed) = (Vec::new(), None);
+        let ids = BTreeMap::from_iter(
+            parts.iter().map(|(it, _)| ((*it).clone(), self.record(patient, page, it))),
+        );
         let put = async |(name, part): (&String, &Part)| {
-            let outcome = self.put((&self.id(patient, name), patient), part).await;
+            let outcome = self.put((&ids[name], patient), part).await;
             (outcome, name.clone(), part.digest.clone(), part.resources.clone())
         };
         let mut written = stream::iter(parts).map(put).buffer_unordered(RECORDS_AT_ONCE);
@@ -215,6 +221,12 @@ impl Writer {
             }
             written => written,
         }
+    }
+
+    /// The id of a part's record.
+    fn record(&self, patient: &Id, page: &Page, part: &str) -> Id {
+        let stored = page.parts.get(part).and_then(|it| it.record.clone());
+        stored.unwrap_or_else(|| self.id(patient, part))
     }
 
     fn id(&self, patient: &Id, part: &str) -> Id {

@@ -39,11 +39,11 @@ impl Writer {
         is_unread: impl Fn(&str) -> bool,
     ) -> Outcome<(Report, Vec<Gap>)> {
         let (mut report, mut gaps) = (Report::default(), Vec::new());
+        let names = page.parts.keys().map(String::as_str).chain(KINDS).chain([notice::PART]);
+        let known = BTreeSet::from_iter(names.map(|name| self.record(patient, page, name)));
         let Some(emptied) = page.orphans.as_mut().filter(|_| !is_unread(VISIT)) else {
             return Ok((report, gaps));
         };
-        let names = page.parts.keys().map(String::as_str).chain(KINDS).chain([notice::PART]);
-        let known = BTreeSet::from_iter(names.map(|name| self.id(patient, name)));
         let list = || self.me.all_pages(|after, limit| list_written(patient, after, limit));
         let empty = Part::new(VISIT, &[], &BTreeMap::new(), &self.system);
         for first in ledger(list).await? {

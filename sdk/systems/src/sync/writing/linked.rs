@@ -1,0 +1,69 @@
+//! A link gives a duplicate account's records to the kept account. Synchronisation continues those records, because a second copy
+//! would show what the patient has hidden or erased.
+
+use carecord_client::error::Outcome;
+use carecord_health::error::ABSENT;
+use carecord_health::ids::Id;
+use carecord_sdk::health::calls::office::account;
+
+use super::Writer;
+use crate::ehr::Known;
+use crate::ledger;
+use crate::sync::journal::{Page, Written};
+use crate::sync::placing::is_visit;
+
+impl Writer {
+    /// Adds the parts of the patient's duplicates to `page`, and removes those of an undone link.
+    ///
+    /// `former` has the accounts that are no longer synchronised, and `chart` is what the source has of the patient now.
+    pub(in crate::sync) async fn follow_links(
+        &self,
+        (patient, page): (&Id, &mut Page),
+        former: &[(&Id, &Page)],
+        chart: &Known,
+    ) -> Outcome<()> {
+        let origins = page.origins();
+        for origin in &origins {
+            if self.kept_account(origin).await?.as_ref() != Some(patient) {
+                page.parts.retain(|_, it| it.origin.as_ref() != Some(origin));
+            }
+        }
+        for (other, theirs) in former.iter().filter(|(id, _)| !origins.contains(*id)) {
+            if is_copy_of(theirs, chart)
+                && self.kept_account(other).await?.as_ref() == Some(patient)
+            {
+                self.adopt(page, other, theirs);
+            }
+        }
+        Ok(())
+    }
+
+    /// The account that has a duplicate's records.
+    pub(super) async fn kept_account(&self, patient: &Id) -> Outcome<Option<Id>> {
+        match ledger(|| self.me.call(account(patient))).await {
+            Err(failure) if failure.is(ABSENT) => Ok(None),
+            found => found.map(|it| it.duplicate_of),
+        }
+    }
+
+    fn adopt(&self, page: &mut Page, duplicate: &Id, theirs: &Page) {
+        page.known.names.extend(theirs.known.names.iter().cloned());
+        for (name, written) in &theirs.parts {
+            let record = self.record(duplicate, theirs, name);
+            // Without a digest the record gets a new version, whose key the kept account's readers receive.
+            let written =
+                Written { digest: None, origin: Some(duplicate.clone()), ..written.clone() };
+            if page.parts.contains_key(name) {
+                page.set_aside(name, record, written);
+            } else {
+                page.parts.insert(name.clone(), Written { record: Some(record), ..written });
+            }
+        }
+    }
+}
+
+/// After a merge in the EHR, only the visits may still be the same.
+fn is_copy_of(page: &Page, chart: &Known) -> bool {
+    !page.known.patients.is_disjoint(&chart.patients)
+        || page.parts.keys().any(|it| is_visit(it) && chart.names.contains(it))
+}
