@@ -17,6 +17,7 @@ mod circle;
 mod custody;
 mod facts;
 mod held;
+mod home_denials;
 mod list;
 mod office;
 mod passing;
@@ -28,7 +29,7 @@ use crate::{
     access::facts::{is_guardian, subject},
     committed::read,
     common_events::RecordAccess,
-    consent,
+    consent::{self, decision::Reader},
     ids::{ContentId, Id, KeyHash, Kid, MspId},
     model::{DataKey, Record, RecordStatus, Subject, Tombstone, Version},
     moves::vaults::is_away,
@@ -40,6 +41,7 @@ pub use crate::events::{ACCESS_SECONDS_MAX, EVIDENCE_FORM};
 pub use circle::{key_at_home, value_in_circle};
 pub use custody::{emergency_granted, forbids_emergencies, is_custodian, reclaim_granted};
 pub use held::held_keys;
+pub use home_denials::denials_at_home;
 pub use list::Browsing;
 pub use office::{custody_granted, custody_keys, may_restore, officers_keys};
 pub use passing::{Passing, may_pass_on};
@@ -134,9 +136,12 @@ fn still_granted_to(
     evidence: &RecordAccess,
 ) -> Result<(), NotGranted> {
     let record: Record = read(state, &state_keys::records::record(&evidence.record))?;
+    let (id, msp) = (reader.id.clone(), reader.msp.clone());
+    let as_reader = Reader { id, role: reader.role, msp, groups: Vec::new() };
     let unchanged = evidence.data_key.as_ref() == Some(&record.data_key)
         && epoch(state, &record.owner, reader.role)? == evidence.epoch
         && !facts::is_of_stopped_study(state, reader.role, &record.tags)
+        && !home_denials::is_denied(state, &record, &as_reader, evidence.at)
         && !circle::is_ended_at_home(state, &record.owner, &reader.id, evidence.at);
     let key = reader.encryption_key.as_ref().ok_or(NotGranted::Withdrawn)?;
     let own_key = evidence.recipient.as_ref() == Some(&key.registration.kid);

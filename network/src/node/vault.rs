@@ -12,7 +12,7 @@ use carecord_comm::vault::moves_server::MovesServer;
 use carecord_comm::vault::recovery_server::RecoveryServer;
 use carecord_comm::vault::replication_server::ReplicationServer;
 use carecord_comm::vault::vault_server::VaultServer;
-use carecord_health::access::{MainChannel, key_at_home, value_in_circle};
+use carecord_health::access::{MainChannel, denials_at_home, key_at_home, value_in_circle};
 use carecord_health::home;
 use carecord_health::homes::{current_keepers, value_at_home};
 use carecord_msp::Signer;
@@ -213,9 +213,16 @@ impl Ledger for OwnLedger {
         let own = self.0.channel(channel)?;
         let Some(main) = home::or_circle_parent(channel) else { return stored(&own, key) };
         let is_home = home::parent(channel).is_some();
-        if let Some(key) = key_at_home(key).filter(|_| !is_home) {
-            let own_home = self.0.channel(&home::name(main, self.0.signer().msp_id()))?;
-            return stored(&own_home, &key);
+        if !is_home {
+            let own_home = || home::name(main, self.0.signer().msp_id());
+            if let Some(key) = key_at_home(key) {
+                return self.0.channel(&own_home()).and_then(|it| stored(&it, &key));
+            }
+            let denials =
+                denials_at_home(key, |start, end| self.health_range(&own_home(), start, end));
+            if denials.is_some() {
+                return denials;
+            }
         }
         let value = if is_home { value_at_home } else { value_in_circle };
         let serves = if is_home { Channel::serves_homes } else { Channel::serves_circles };

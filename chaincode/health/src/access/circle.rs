@@ -12,6 +12,7 @@ use crate::{
 
 const MAIN_EPOCH: &str = "mainepoch";
 const HOME_END: &str = "homeend";
+const HOME_LINK: &str = "homelink";
 
 /// The value under a key of a circle. Without a current copy of the main channel nobody is known, so every request is denied.
 pub fn value_in_circle(
@@ -39,12 +40,30 @@ pub(super) fn main_epoch(patient: &Id) -> String {
 
 /// The key that a circle's vault must read on its own organisation's home channel, in place of `key`.
 pub fn key_at_home(key: &str) -> Option<String> {
-    let (_, ids) = split(key).ok().filter(|(table, _)| *table == HOME_END)?;
-    Some(keys::access_end(&Id::new(*ids.first()?)?, &Id::new(*ids.get(1)?)?))
+    let (table, ids) = split(key).ok()?;
+    let id = |at: usize| Id::new(*ids.get(at)?);
+    match table {
+        HOME_END => Some(keys::access_end(&id(0)?, &id(1)?)),
+        HOME_LINK => Some(keys::linked(&id(0)?, &id(1)?, &id(2)?)),
+        _ => None,
+    }
 }
 
 /// In a circle: whether the patient has ended a reader's access at home since `at`.
 pub(super) fn is_ended_at_home(state: &dyn Committed, patient: &Id, reader: &Id, at: i64) -> bool {
-    let key = store::build(HOME_END, &[patient.as_str(), reader.as_str()]);
-    read::<AccessEnd>(state, &key).is_ok_and(|end| at <= end.at)
+    end_at_home(state, patient, reader).is_some_and(|end| at <= end.at)
+}
+
+pub(super) fn end_at_home(state: &dyn Committed, patient: &Id, reader: &Id) -> Option<AccessEnd> {
+    read(state, &store::build(HOME_END, &[patient.as_str(), reader.as_str()])).ok()
+}
+
+/// In a circle: whether a reader is in one of the patient's groups at home.
+pub(super) fn is_linked_at_home(
+    state: &dyn Committed,
+    patient: &Id,
+    group: &Id,
+    reader: &Id,
+) -> bool {
+    state.value(&store::build(HOME_LINK, &[patient, group, reader].map(Id::as_str))).is_some()
 }

@@ -3,6 +3,7 @@
 use super::{
     ACCESS_SECONDS_MAX, CLOCK_SKEW, circle, epoch,
     facts::{is_of_stopped_study, subject},
+    home_denials,
 };
 use crate::{
     claims::record_tag,
@@ -78,6 +79,7 @@ impl Browsing {
             && state.value(&state_keys::records::withdrawn(id)).is_none()
             && !is_of_stopped_study(state, reader.role, &found.tags)
             && !waits
+            && !home_denials::is_denied(state, &found, reader, self.evidence.at)
             && verdict.decision == Decision::Permit;
         is_shown.then_some(found.data_key)
     }

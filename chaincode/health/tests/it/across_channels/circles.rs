@@ -1,7 +1,7 @@
 //! What the patient decides at home counts in a circle, at the hospital's peer.
 
 use carecord_chaincode::serde_json::{Value, json};
-use carecord_health::access::{key_at_home, still_granted};
+use carecord_health::access::{denials_at_home, key_at_home, still_granted};
 use carecord_health::events::RecordAccess;
 
 use super::{
@@ -55,6 +55,8 @@ impl Claim {
 
     fn clerk_reads(&mut self) {
         assert!(self.net.on(Circle, |town| opens(town, &self.clerk, &self.record, "HPAYMT")));
+        let permit = self.net.on(Circle, |town| open(town, &self.clerk, &self.record, "HPAYMT"));
+        assert!(self.vault_releases(&permit));
         let list =
             self.net.ok(Circle, &self.clerk, &["records:Browse", &self.patient.id, "HPAYMT"]);
         assert_eq!(list["decision"], "permit");
@@ -77,14 +79,22 @@ impl Claim {
             let stored = self.net.ledgers[on as usize].state().get(&("health".to_owned(), key));
             stored.map(|it| it.value.to_vec())
         };
-        still_granted(&state, permit).is_ok()
+        let range = |start: &str, end: &str| {
+            let rows = self.net.ledgers[Home as usize].state().iter();
+            let rows = rows.filter(|((_, key), _)| (start..end).contains(&key.as_str()));
+            Some(rows.map(|((_, key), it)| (key.clone(), it.value.to_vec())).collect())
+        };
+        still_granted(&|key: &str| denials_at_home(key, range).or_else(|| state(key)), permit)
+            .is_ok()
     }
 }
 
 #[test]
 fn a_denial_counts_until_it_is_lifted() {
     let mut it = Claim::new();
+    let earlier = it.net.on(Circle, |town| open(town, &it.clerk, &it.record, "HPAYMT"));
     let denial = it.grant(Home, &json!({"org": "InsurerMSP"}), &json!({"effect": "deny"}));
+    assert!(!it.vault_releases(&earlier));
     it.clerk_is_refused();
     it.net.ok(Home, &it.patient, &["consent:Revoke", id(&denial)]);
     it.clerk_reads();
