@@ -2,6 +2,9 @@
 //!
 //! A request is known by its time, its caller and its nonce. It is remembered as long as its time lies in the window in
 //! which it would be accepted, also over a restart: its row is written in one batch with what the request did.
+//!
+//! A clock that is set back brings dropped requests into the window again. The periods of dropped requests therefore stay closed.
+//! One latest time would be simpler, but a clock that was months ahead would then stop all writes for months.
 
 use std::collections::{BTreeMap, HashMap};
 use std::ops::ControlFlow;
@@ -15,6 +18,7 @@ use crate::{Error, Store};
 
 const PREFIX: &str = "n/";
 const MINUTE: i64 = 60;
+const HOUR: i64 = 60 * MINUTE;
 
 /// A request that writes: who signed it, when, and its nonce.
 #[derive(Clone, Debug)]
@@ -95,7 +99,11 @@ impl Remembered {
         batch: &mut WriteBatch,
     ) -> Result<(), Error> {
         self.forget(store, now)?;
-        if once.at.seconds < horizon(now) {
+        let at = once.at.seconds;
+        if at < horizon(now)
+            || dropped(store, &hour_key(at))?
+                .is_some_and(|[first, last]| (first..=last).contains(&at))
+        {
             return Err(Error::OutsideWindow);
         }
         let key = once.key();
@@ -130,9 +138,31 @@ impl Remembered {
 }
 
 fn forget_before(store: &Store, seconds: i64) -> Result<(), Error> {
-    let mut batch = WriteBatch::default();
+    let (mut batch, mut hours) = (WriteBatch::default(), BTreeMap::new());
+    store.each(PREFIX, |key, _| {
+        let Some((at, _)) = parse(key).filter(|(at, _)| *at < seconds) else {
+            return Ok(ControlFlow::Break(()));
+        };
+        hours.entry(hour_key(at)).or_insert((at, at)).1 = at;
+        Ok(ControlFlow::Continue(()))
+    })?;
+    for (key, (first, last)) in hours {
+        let [from, to] = dropped(store, &key)?.unwrap_or([first, last]);
+        batch.put(key, [first.min(from), last.max(to)].map(i64::to_be_bytes).concat());
+    }
     batch.delete_range(bound(0), bound(seconds));
     store.write(batch)
+}
+
+fn hour_key(seconds: i64) -> String {
+    format!("f/{}", seconds.div_euclid(HOUR))
+}
+
+/// The times of the first and the last dropped request of an hour.
+fn dropped(store: &Store, hour_key: &str) -> Result<Option<[i64; 2]>, Error> {
+    let Some(row) = store.db.get_pinned(hour_key)? else { return Ok(None) };
+    let (first, last) = row.split_at_checked(size_of::<i64>()).ok_or(Error::Damaged)?;
+    Ok(Some([first, last].map(crate::store::seconds)))
 }
 
 /// The earliest time of a request that can still be accepted.
@@ -191,6 +221,20 @@ mod tests {
         assert!(matches!(serve(&store, &once(1, begin), late), Err(Error::OutsideWindow)));
         serve(&store, &once(1, late), late).unwrap();
         assert_eq!(rows(&store), 1, "what has left the window takes no room");
+    }
+
+    #[test]
+    fn a_clock_that_is_set_back_admits_new_requests_and_no_replay() {
+        let dir = tempfile::tempdir().unwrap();
+        let (right, ahead) = (10_000, 10_000_000);
+        let store = Store::open(dir.path(), right).unwrap();
+        for now in [right, ahead, ahead + HOUR] {
+            serve(&store, &once(1, now), now).unwrap();
+        }
+        drop(store);
+        let store = Store::open(dir.path(), right).unwrap();
+        assert!(matches!(serve(&store, &once(1, right), right), Err(Error::OutsideWindow)));
+        serve(&store, &once(2, right + 1), right + 1).unwrap();
     }
 
     #[test]

@@ -9,6 +9,7 @@
 //! | `e/` day, reader or organisation | emergency shares released to them | [`crate::quota`] |
 //! | `d/` channel, day, reader, record, reason | requests for keys that were refused | [`crate::refusals`] |
 //! | `n/` second, caller, nonce | a write that was served | [`crate::once`] |
+//! | `f/` hour | the times of the first and the last write whose `n/` row was dropped | [`crate::once`] |
 //! | `k/` content, channel, record, version | size of a content that is kept for good | [`crate::copies`] |
 //! | `e/` channel, record, version | the receipt for what became of an erased record's content | [`crate::erasures`] |
 //! | `p/` content, caller, channel, record, version | size, time, organisation | [`crate::claims`] |
