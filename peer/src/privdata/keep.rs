@@ -9,8 +9,8 @@ use tokio::sync::Notify;
 
 use super::{
     limits::{
-        PURGE_DEADLINE, PURGE_PAUSE, RECONCILE_MIN_PAUSE, RECONCILE_PAGE, RECONCILE_PAGES,
-        RECONCILE_PAUSE, RECONCILE_TIMEOUT,
+        EXPIRY_PAUSE, PURGE_DEADLINE, PURGE_PAUSE, RECONCILE_MIN_PAUSE, RECONCILE_PAGE,
+        RECONCILE_PAGES, RECONCILE_PAUSE, RECONCILE_TIMEOUT,
     },
     pull::fetch,
 };
@@ -33,7 +33,7 @@ impl Keeper {
 
 /// Works for one channel until it is dropped.
 pub(crate) async fn keep(peer: Arc<Peer>, channel: Arc<Channel>) {
-    tokio::join!(reconcile(&peer, &channel), rewrite(&peer, &channel));
+    tokio::join!(reconcile(&peer, &channel), rewrite(&peer, &channel), rewrite_expired(&channel));
 }
 
 async fn reconcile(peer: &Arc<Peer>, channel: &Arc<Channel>) {
@@ -115,6 +115,26 @@ async fn rewrite(peer: &Arc<Peer>, channel: &Arc<Channel>) {
             Ok(Err(error)) => tracing::error!(channel = channel.id(), %error, "purge failed"),
             Err(error) => tracing::error!(channel = channel.id(), %error, "purge failed"),
         }
+    }
+}
+
+/// The first turn is soon after the start, so that daily restarts do not postpone it for ever.
+async fn rewrite_expired(channel: &Channel) {
+    let mut pause = PURGE_DEADLINE;
+    loop {
+        tokio::time::sleep(pause).await;
+        let ledger = Arc::clone(channel.ledger());
+        pause = match tokio::task::spawn_blocking(move || ledger.rewrite_expired()).await {
+            Ok(Ok(true)) => EXPIRY_PAUSE,
+            outcome => {
+                tracing::warn!(
+                    channel = channel.id(),
+                    ?outcome,
+                    "expired private data is still in the files"
+                );
+                PURGE_DEADLINE
+            }
+        };
     }
 }
 

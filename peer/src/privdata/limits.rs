@@ -48,3 +48,5 @@ pub(crate) const MAX_DELIVERED_BYTES: usize = 64 << 20;
 pub(super) const TX_ID_CHARS: usize = 64;
 
 const _: () = assert!(PUSH_BYTES < MAX_MESSAGE_BYTES && FOUND_BYTES < MAX_MESSAGE_BYTES);
+/// Between two removals of expired private data from the files. Each rewrites whole collections.
+pub(super) const EXPIRY_PAUSE: Duration = Duration::from_secs(24 * 3600);

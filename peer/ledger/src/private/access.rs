@@ -240,6 +240,11 @@ impl Ledger {
         self.private.rewrite(&*self.engine, &self.committing).map_err(Error::Private)
     }
 
+    /// Removes expired private data from the files. Returns false while an older view is open: call again.
+    pub fn rewrite_expired(&self) -> Result<bool, Error> {
+        self.private.rewrite_expired(&*self.engine, &self.committing).map_err(Error::Private)
+    }
+
     /// What this peer knows and holds of a private key.
     pub fn key_status(&self, key: &HashedKey) -> Result<KeyStatus, Error> {
         // The height first: what is looked up later is at least as new.

@@ -179,6 +179,7 @@ impl PrivateStore {
                     batch.delete(COLUMN, keys::writer(&key, spot.block, spot.tx));
                 }
             }
+            batch.put(COLUMN, keys::expired(&spot), number.to_be_bytes().to_vec());
             batch.delete(COLUMN, keys::kept(&spot));
             batch.delete(COLUMN, keys::missing(&spot));
             batch.delete(COLUMN, stored);

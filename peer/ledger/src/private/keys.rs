@@ -10,6 +10,7 @@
 //! | `M` !block, position, namespace, collection | what this peer should hold and does not: tx id, hash |
 //! | `P` namespace, collection, key hash | block and position of the last purge of the key, and whether its bytes are gone |
 //! | `Z` namespace, collection, key hash | a purge whose bytes may still be in a file |
+//! | `X` namespace, collection | the last block with which a write set expired, while its bytes may still be in a file |
 //! | `Q` namespace, !block | the collections that a definition in that block brought |
 //!
 //! Names are preceded by their length, numbers are big-endian, `!n` is the complement: what is newest comes first.
@@ -158,8 +159,14 @@ pub(super) fn pending(key: &HashedKey) -> Vec<u8> {
     hashed(b'Z', key)
 }
 
+pub(super) fn expired(spot: &Spot) -> Vec<u8> {
+    let (namespace, collection) = (spot.namespace.clone(), spot.collection.clone());
+    hashed(b'X', &HashedKey { namespace, collection, key_hash: Vec::new() })
+}
+
+/// Reads the key of [`pending`] or [`expired`].
 pub(super) fn read_pending(stored: &[u8]) -> Option<HashedKey> {
-    let (namespace, rest) = split_name(stored.strip_prefix(b"Z")?)?;
+    let (namespace, rest) = split_name(stored.get(1..)?)?;
     let (collection, rest) = split_name(rest)?;
     let (key_hash, _) = split_name(rest)?;
     let text = |bytes: &[u8]| String::from_utf8(bytes.to_vec()).ok();

@@ -125,15 +125,7 @@ impl PrivateStore {
         }
         // A commit stores its markers before it deletes values and index entries from the state.
         drop(committing.lock());
-        if pending.is_empty() || !state.rewrite(&state_ranges(&pending))? {
-            return Ok(0);
-        }
-        // Sets on their way and kept ones; names of keys are in nothing else here.
-        let own = [b"D", b"T"].map(|kind| {
-            let (from, to) = keys::all(kind);
-            (COLUMN, from, to)
-        });
-        if !self.engine.rewrite(&own)? {
+        if pending.is_empty() || !self.rewrite_files(state, &pending)? {
             return Ok(0);
         }
         let mut batch = WriteBatch::default();
@@ -148,6 +140,41 @@ impl PrivateStore {
         let complete = batch.len() / 2;
         self.engine.write(batch)?;
         Ok(complete)
+    }
+
+    /// Rewrites the files that may contain expired values. Returns false if an older view is still open.
+    pub(crate) fn rewrite_expired(
+        &self,
+        state: &dyn Engine,
+        committing: &Mutex<()>,
+    ) -> Result<bool, EngineError> {
+        let _one_at_a_time = self.rewriting.lock();
+        let (from, to) = keys::all(b"X");
+        let rows = self.engine.scan(COLUMN, &from, &to, CHUNK)?;
+        if rows.is_empty() {
+            return Ok(true);
+        }
+        let expired: Option<Vec<_>> = rows.iter().map(|(key, _)| keys::read_pending(key)).collect();
+        if !self.rewrite_files(state, &expired.ok_or_else(|| damaged(b"X"))?)? {
+            return Ok(false);
+        }
+        let (_no_commit, mut batch) = (committing.lock(), WriteBatch::default());
+        for (key, block) in rows {
+            // What has expired in the meantime needs its own turn.
+            if self.engine.get(COLUMN, &key)? == Some(block) {
+                batch.delete(COLUMN, key);
+            }
+        }
+        self.engine.write_unsynced(batch).map(|()| true)
+    }
+
+    fn rewrite_files(&self, state: &dyn Engine, gone: &[HashedKey]) -> Result<bool, EngineError> {
+        // Sets on their way and kept ones; names of keys are in nothing else here.
+        let own = [b"D", b"T"].map(|kind| {
+            let (from, to) = keys::all(kind);
+            (COLUMN, from, to)
+        });
+        Ok(state.rewrite(&state_ranges(gone))? && self.engine.rewrite(&own)?)
     }
 }
 

@@ -303,6 +303,21 @@ fn after_a_purge_no_file_of_a_member_has_the_value_an_earlier_one_or_the_name() 
 }
 
 #[test]
+fn an_expired_value_leaves_the_files() {
+    let mut world = World::new(&["Org1MSP"]);
+    world.commit_pushed(world.put(SHORT, &[(FIRST, SECRET)]), &[0]);
+    world.peers[0].reopen();
+    for _ in 0..3 {
+        world.commit_pushed(world.put(SHORT, &[("other", LATER)]), &[0]);
+    }
+    let peer = &world.peers[0];
+    assert!(matches!(peer.value(SHORT, FIRST), Ok(None)) && lies(peer.dir.path(), SECRET));
+    assert!(peer.ledger().rewrite_expired().unwrap());
+    assert!(!lies(peer.dir.path(), SECRET) && !lies(peer.dir.path(), FIRST));
+    assert!(matches!(peer.value(SHORT, "other"), Ok(Some(_))));
+}
+
+#[test]
 fn a_purge_reaches_what_arrives_after_it_whole_or_trimmed() {
     for is_whole in [false, true] {
         let mut world = World::new(&["Org1MSP", "Org2MSP"]);
