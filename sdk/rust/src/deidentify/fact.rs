@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 
+use super::terminology;
 use super::when::moved;
 use crate::fhir::Error;
 use crate::fhir::charts::Charted;
@@ -233,7 +234,7 @@ fn value(of: Option<Concept>, quantity: Option<Quantity>, coded: Option<Concept>
     }
     let comparator = quantity.as_ref().and_then(Quantity::comparator);
     let (number, unit) =
-        quantity.map_or((None, None), |q| (q.value, q.code.filter(|code| is_code(code))));
+        quantity.map_or((None, None), |q| (q.value, q.code.as_deref().and_then(terminology::unit)));
     let [of, mut coded] = [of, coded].map(|concept| concept.map(codes_of).unwrap_or_default());
     coded.extend(comparator);
     Some(Value { number, unit, of, coded })
@@ -262,16 +263,6 @@ impl Quantity {
 }
 
 fn codes_of(concept: Concept) -> Vec<Code> {
-    let code = |coding: Coding| {
-        Some(Code {
-            system: coding.system.unwrap_or_default(),
-            code: coding.code.filter(|code| is_code(code))?,
-        })
-    };
+    let code = |coding: Coding| terminology::code(&coding.system?, &coding.code?);
     concept.coding.into_iter().filter_map(code).collect()
-}
-
-/// One word: what has more, somebody has typed.
-fn is_code(code: &str) -> bool {
-    !code.contains(char::is_whitespace)
 }

@@ -21,6 +21,7 @@ pub mod record;
 pub mod release;
 pub mod search;
 pub mod secret;
+mod terminology;
 mod when;
 
 pub use record::{Deidentified, deidentify, deidentify_chart};

@@ -68,6 +68,10 @@ pub(super) fn content(
     let given = deidentify_chart(chart, &secret, study, now_unix_s() / DAY_S)
         .map_err(|error| refused(error.to_string()))?;
     me.note(&format!("given without names, addresses and numbers; facts: {}", given.facts.len()));
+    let uncoded = given.facts.iter().filter(|it| it.codes.is_empty()).count();
+    if uncoded > 0 {
+        me.note(&format!("facts without a code: {uncoded}. Only codes of public systems, such as SNOMED CT, LOINC and ICD-10, are passed on"));
+    }
     Ok(serde_json::to_vec(&given).expect("a de-identified record has a JSON form"))
 }
 

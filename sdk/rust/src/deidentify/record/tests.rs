@@ -101,6 +101,10 @@ fn none_of_the_identifiers_of_the_synthea_patients_remains() {
         let text = serde_json::to_string(&out).unwrap();
         patients += 1;
         facts += out.facts.len();
+        for fact in &out.facts {
+            let has_units = fact.values.iter().all(|it| it.number.is_some() == it.unit.is_some());
+            assert!(has_units && !fact.codes.is_empty(), "{fact:?}");
+        }
         let json: Json = serde_json::from_str(bundle).unwrap();
         let identifiers = identifiers(&json);
         assert!(identifiers.values().filter(|texts| !texts.is_empty()).count() >= 9);
@@ -259,7 +263,7 @@ fn a_fact_is_the_patients_own_and_says_what_it_says() {
             r#""resourceType":"Condition","subject":{"reference":"Patient/y"}"#,
             r#""resourceType":"Observation","subject":{"reference":"Patient/x"},"valueQuantity":{"comparator":"<","value":5.0}"#,
             r#""resourceType":"MedicationRequest","medicationReference":{"reference":"Medication/m"}"#,
-            r#""resourceType":"Medication","id":"m","code":{"coding":[{"system":"rx","code":"7"}]}"#,
+            r#""resourceType":"Medication","id":"m","code":{"coding":[{"system":"rxnorm","code":"7"}]}"#,
         ],
     );
     let told = serde_json::to_value(&facts).unwrap();
@@ -316,6 +320,13 @@ fn what_was_typed_into_a_code_a_unit_or_a_state_does_not_reach_a_study() {
     for value in [
         r#""valueCodeableConcept":{"coding":[{"code":"Ann Lee"}]}"#,
         r#""valueQuantity":{"value":1,"code":"tabs for Ann"}"#,
+        r#""code":{"coding":[{"system":"https://St-Ann.example/lab","code":"1"},{"code":"Ann"}]}"#,
+        r#""code":{"coding":[{"system":"http://snomed.info/sct/Ann","code":"44054006"}]}"#,
+        r#""code":{"coding":[{"system":"http://snomed.info/sct","code":"Ann1"}]}"#,
+        r#""code":{"coding":[{"system":"http://loinc.org","code":"1961-07-23"}]}"#,
+        r#""valueQuantity":{"value":1,"code":"Ann"}"#,
+        r#""valueQuantity":{"value":1,"code":"mg{Ann"}"#,
+        r#""valueQuantity":{"value":1,"code":"23.07.1961"}"#,
         r#""valueQuantity":{"value":96,"unit":"Years"}"#,
     ] {
         let told = facts("1930", &[&format!(r#""resourceType":"Observation",{value}"#)]);
