@@ -130,3 +130,19 @@ fn a_running_signer_takes_a_renewed_certificate_but_not_one_for_another_key() {
     assert_eq!(signers[0].serialized(), session.signer(renewed).unwrap().serialized());
     assert_eq!(signers[1].serialized(), before[1]);
 }
+
+#[test]
+fn recovery_repairs_a_certificate_that_was_renewed_while_the_clock_was_ahead() {
+    let (_root, session) = network();
+    let (_, cas) = organisation(&session, "HospitalA").unwrap();
+    let validity = Validity::days_from(now_unix_s() + 200 * DAY_S, 365);
+    let early = cas.node("peer", carecord_ca::NodeRole::Peer, validity).unwrap();
+    let file = session.dir().root().join("early.pem");
+    pairs::write_public(&file, &early.certificate_pem).unwrap();
+    let read = || crate::certificates::Certificate::in_file(&file).remove(0);
+    let before = read();
+    crate::roots::extend_expired(&session, vec![file.clone()]).unwrap();
+    let after = read();
+    assert!(after.not_before_unix_s <= now_unix_s());
+    assert_eq!((after.serial, after.not_after_unix_s), (before.serial, before.not_after_unix_s));
+}

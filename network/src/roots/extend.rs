@@ -2,10 +2,11 @@
 
 use std::path::{Path, PathBuf};
 
-use carecord_ca::Issuing;
+use carecord_ca::{Issuing, Validity};
 
 use super::leaves::{self, Leaves};
 use crate::bringup::ca_failure;
+use crate::certificates::Certificate;
 use crate::clock::now_unix_s;
 use crate::error::Outcome;
 use crate::session::Session;
@@ -38,15 +39,17 @@ pub(crate) fn certificate_files(session: &Session) -> Outcome<Vec<PathBuf>> {
     Ok(files)
 }
 
-/// Extends the expired certificates among `files`, in place.
+/// Extends the expired certificates among `files`, in place, and those that a wrong clock has dated in the future.
 pub(crate) fn extend_expired(session: &Session, files: Vec<PathBuf>) -> Outcome<Expired> {
     let _lock = renewal::lock(session.dir())?;
     let (issuers, now, mut expired) = (issuers(session)?, now_unix_s(), Expired::default());
     for path in files {
-        if leaves::read(&path)?.lasts_s(now) >= DAY_S {
+        let certificate = leaves::read(&path)?;
+        let is_early = now < certificate.not_before_unix_s;
+        if !is_early && certificate.lasts_s(now) >= DAY_S {
             continue;
         }
-        match extend(&issuers, &path, now + EXTENSION_DAYS * DAY_S)? {
+        match extend(&issuers, &path, now, is_early)? {
             true => expired.extended.push(path),
             false => expired.skipped.push(path),
         }
@@ -54,14 +57,25 @@ pub(crate) fn extend_expired(session: &Session, files: Vec<PathBuf>) -> Outcome<
     Ok(expired)
 }
 
-fn extend(issuers: &[Issuing], path: &Path, not_after: i64) -> Outcome<bool> {
+fn extend(issuers: &[Issuing], path: &Path, now: i64, is_early: bool) -> Outcome<bool> {
     let pem = read_text(path)?;
     for issuer in issuers {
-        if let Some(extended) = issuer.extend(&pem, not_after).map_err(ca_failure)? {
+        let extended = match is_early {
+            true => issuer.backdate(&pem, earliest_start(issuer, now)),
+            false => issuer.extend(&pem, now + EXTENSION_DAYS * DAY_S),
+        };
+        if let Some(extended) = extended.map_err(ca_failure)? {
             return pairs::write_public(path, &extended).map(|()| true);
         }
     }
     Ok(false)
+}
+
+/// An MSP refuses a certificate that starts before its CA, which a clock that is behind would ask for.
+fn earliest_start(issuer: &Issuing, now: i64) -> i64 {
+    let ca = Certificate::of_pem(issuer.certificate_pem().as_bytes());
+    let start = Validity::days_from(now, 0).not_before;
+    ca.first().map_or(start, |it| start.max(it.not_before_unix_s))
 }
 
 /// Every CA whose key is in the directory.

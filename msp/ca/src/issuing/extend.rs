@@ -2,6 +2,7 @@
 
 use x509_cert::certificate::Certificate;
 use x509_cert::der::{Decode, Encode, EncodePem, pem::LineEnding};
+use x509_cert::time::Validity;
 
 use super::{Issuing, time};
 use crate::Error;
@@ -12,13 +13,34 @@ impl Issuing {
     /// The serial number stays, so every past and future revocation covers both copies. The start date stays too. An MSP
     /// validates a chain at that date, so the copy is accepted even if the root has expired since.
     pub fn extend(&self, certificate_pem: &str, not_after: i64) -> Result<Option<String>, Error> {
+        let not_after = time(not_after)?;
+        self.redate(certificate_pem, |it| it.not_after = not_after)
+    }
+
+    /// The same certificate with an earlier start, or `None` if this CA did not issue it. The serial number stays.
+    ///
+    /// The caller keeps the start within this CA's validity.
+    pub fn backdate(
+        &self,
+        certificate_pem: &str,
+        not_before: i64,
+    ) -> Result<Option<String>, Error> {
+        let not_before = time(not_before)?;
+        self.redate(certificate_pem, |it| it.not_before = not_before)
+    }
+
+    fn redate(
+        &self,
+        certificate_pem: &str,
+        edit: impl FnOnce(&mut Validity),
+    ) -> Result<Option<String>, Error> {
         let failed = |error: x509_cert::der::Error| Error::Authority {
             name: "certificate".to_owned(),
             reason: error.to_string(),
         };
         let Some(der) = self.own_leaf(certificate_pem) else { return Ok(None) };
         let mut certificate = Certificate::from_der(&der).map_err(failed)?;
-        certificate.tbs_certificate.validity.not_after = time(not_after)?;
+        edit(&mut certificate.tbs_certificate.validity);
         certificate.signature =
             self.signature(&certificate.tbs_certificate.to_der().map_err(failed)?)?;
         certificate.to_pem(LineEnding::LF).map(Some).map_err(failed)

@@ -31,7 +31,7 @@ impl Recover {
             String::from_iter(expired.skipped.iter().map(|it| format!("\n  {}", it.display())));
         if !skipped.is_empty() {
             let cause = format!(
-                "these have expired, and their CA's key is not in this directory:{skipped}"
+                "these have expired or are not valid yet, and their CA's key is not in this directory:{skipped}"
             );
             if expired.extended.is_empty() {
                 return Err(Failure::new(Code::Renew, cause).hint(
