@@ -497,4 +497,20 @@ fn a_hospital_stays_one_after_a_registration_with_the_wrong_role() {
     }
     network.run("identity register stray-insurer --organisation Insurer --role insurer");
     network.run("home create HospitalA --witness Insurer,Research");
+    a_newcomer_does_not_become_a_witness_by_its_msp_id(&network);
+}
+
+fn a_newcomer_does_not_become_a_witness_by_its_msp_id(network: &Running) {
+    network.run("org suspend Research --as Admin@HospitalA --out u");
+    for member in ["HospitalB", "Insurer"] {
+        network.run(&format!("org approve u --as Admin@{member} --out {member}"));
+    }
+    network.run("org submit u HospitalB Insurer --as Admin@HospitalA");
+    network.run("org new Lab --domain lab.carecord.test --peer lab --out Lab.json");
+    let definition = std::fs::read_to_string(network.path("Lab.json")).unwrap();
+    std::fs::write(network.path("Lab.json"), definition.replace("LabMSP", "ResearchMSP")).unwrap();
+    let invite = "org invite Lab.json --as Admin@HospitalA --out lab.update";
+    let refusal = format!("{:?}", network.attempt(invite).unwrap_err());
+    assert!(refusal.contains("still named as a witness"), "{refusal}");
+    network.run(&format!("{invite} --again"));
 }

@@ -64,16 +64,46 @@ impl Invite {
         let definition = organisation::from_json(&json(path, &bytes)?)
             .map_err(|failure| failure.at(path.display()))?;
         let stem = path.file_stem().map(|stem| stem.to_string_lossy().into_owned());
-        let name = self.name.or(stem).unwrap_or_default();
+        let name = self.name.clone().or(stem).unwrap_or_default();
         let msp_id = organisation::msp_id(&definition);
         let session = self.reader.open()?;
         let current = self.reader.current(&session).await?;
         let update =
             configuring::edited(&current, |root| organisation::admit(root, &name, definition))?;
+        self.refuse_former_witness(
+            Main { session: &session, name: &current.channel },
+            &msp_id,
+            output,
+        )
+        .await?;
         let title = format!("{name} ({msp_id}) joins");
         let proposal =
             Proposal { channel: current.channel.clone(), title, update, signatures: Vec::new() };
         proposed(&current, &proposal, &self.out, output)
+    }
+
+    /// A home channel names its witnesses by MSP id, so whoever joins under one gets the channel's blocks and key shares.
+    async fn refuse_former_witness(
+        &self,
+        main: Main<'_>,
+        msp_id: &str,
+        output: Output,
+    ) -> Outcome<()> {
+        // A channel without the health chaincode has no list.
+        let homes = Box::pin(main.homes()).await.unwrap_or_default();
+        let held = homes.iter().find(|home| home.witnesses.iter().any(|it| it.as_str() == msp_id));
+        let Some(home) = held else { return Ok(()) };
+        let cause = format!(
+            "{msp_id} is still named as a witness of the home channel of {}",
+            home.hospital
+        );
+        if self.again {
+            output.warning(&format!("{cause}, and will receive that channel's data again"));
+            return Ok(());
+        }
+        Err(Failure::new(Code::HasLeft, cause).hint(
+            "the hospital must first run `carecord home replace-witness`. If it wants this organisation as its witness again, add --again",
+        ))
     }
 
     async fn by_card(&self, output: Output) -> Outcome<()> {
@@ -95,6 +125,12 @@ impl Invite {
         let update = configuring::edited(&current, |root| {
             founding::admit(root, &newcomer, &history, self.again)
         })?;
+        self.refuse_former_witness(
+            Main { session: &session, name: &current.channel },
+            &newcomer.msp_id(),
+            output,
+        )
+        .await?;
         let (channel, title) = (current.channel.clone(), format!("{} joins", newcomer.name));
         proposed(
             &current,
