@@ -23,7 +23,7 @@ use serde::{Deserialize, Serialize};
 use tokio::net::TcpListener;
 
 pub use service::{Probe, service_routes};
-pub use serving::{Bounds, serve, serve_within};
+pub use serving::{Bounds, ClientSerial, serve, serve_within};
 pub use token::with_metrics_token;
 
 use crate::{Registry, logging::LogSpec, stages};

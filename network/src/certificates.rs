@@ -110,6 +110,12 @@ fn address(bytes: &[u8]) -> Option<String> {
     Some(std::net::Ipv6Addr::from(sixteen).to_string())
 }
 
+/// Whether a serial number, in hexadecimal, is too long to be a counter. No other CA's certificate has it then.
+pub(crate) fn is_random_serial(serial: &str) -> bool {
+    const DIGITS_MIN: usize = 16;
+    serial.trim_start_matches('0').len() >= DIGITS_MIN
+}
+
 /// When the next list is to follow, of a revocation list in PEM or DER that says so.
 pub fn next_update_of_crl(text: &[u8]) -> Option<i64> {
     let block = pem::parse(text).ok();

@@ -25,6 +25,7 @@ mod place;
 mod reach;
 mod read_back;
 mod reload;
+mod revoked_clients;
 mod run;
 mod started;
 mod vault;

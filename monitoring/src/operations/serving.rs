@@ -3,7 +3,7 @@
 use std::{convert::Infallible, net::SocketAddr, pin::pin, sync::Arc, time::Duration};
 
 use axum::{
-    Router,
+    Extension, Router,
     body::Body,
     response::{IntoResponse, Response},
 };
@@ -38,6 +38,10 @@ pub struct Bounds {
     /// How long that request may take then, its answer's reading included.
     pub farewell: Duration,
 }
+
+/// The serial number of the caller's TLS certificate, as an extension of a request. Hexadecimal, without leading zeros.
+#[derive(Clone, Debug)]
+pub struct ClientSerial(pub String);
 
 /// The unit (OU) of administrators' certificates, to the letter, as MSPs with node OUs have it.
 const ADMINISTRATORS: &str = "admin";
@@ -106,6 +110,10 @@ async fn connection(
                 Ok(Ok(stream)) => {
                     let shown = stream.get_ref().1.peer_certificates();
                     let caller = shown.map_or(Caller::Anonymous, caller_of);
+                    let routes = match shown.and_then(serial_of) {
+                        Some(serial) => routes.layer(Extension(serial)),
+                        None => routes,
+                    };
                     requests(bounds, stream, (caller, address), routes).await
                 }
                 Ok(Err(error)) => {
@@ -147,6 +155,11 @@ fn caller_of(shown: &[rustls::pki_types::CertificateDer<'_>]) -> Caller {
         units.any(|unit| unit.as_str().is_ok_and(|unit| unit == ADMINISTRATORS))
     });
     if is_administrator { Caller::Administrator } else { Caller::Verified }
+}
+
+fn serial_of(shown: &[rustls::pki_types::CertificateDer<'_>]) -> Option<ClientSerial> {
+    let (_, own) = X509Certificate::from_der(shown.first()?).ok()?;
+    Some(ClientSerial(own.serial.to_str_radix(16)))
 }
 
 /// The service of one connection, whose requests all come from `caller`.

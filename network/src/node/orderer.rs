@@ -19,6 +19,7 @@ use super::files::unusable;
 use super::listener::ListenerTls;
 use super::operations::{Observed, listen};
 use super::reload::Renewable;
+use super::revoked_clients::refuse_revoked;
 use super::watch;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
@@ -79,6 +80,7 @@ async fn administer(
     let tls = ListenerTls::new(identity, ClientAuth::Require, &config.admin_client_roots)?;
     let listener = TcpListener::bind(address).await.map_err(|error| listen(address, &error))?;
     let routes = administered(orderer.participation(), config.any_certificate_administers);
+    let routes = refuse_revoked(routes, orderer, &config.msp_id);
     tokio::spawn(serve(listener, Some(tls.source()), routes));
     Ok(Some(tls))
 }

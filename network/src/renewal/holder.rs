@@ -140,6 +140,9 @@ fn enrol(ca: &NodeEntry, leaves: &[Leaf]) -> Outcome<Vec<String>> {
 
 /// Writes the identifying certificate last, so that an interrupted renewal is still due.
 fn install(leaves: &[Leaf], successors: &[String], from: Issuer) -> Outcome<Renewed> {
+    if let [signing, tls] = leaves {
+        replaced::keep_tls(signing, &tls.slot.certificate)?;
+    }
     for (leaf, successor) in leaves.iter().zip(successors).rev() {
         if leaf.slot.usage == Usage::Signing {
             replaced::keep(leaf)?;

@@ -36,6 +36,7 @@ pub async fn user(session: &Session, user: &UserEntry, days: Option<u32>) -> Out
         }
     };
     replaced::keep(&old)?;
+    replaced::keep_tls(&old, &user.tls_certificate_file)?;
     pairs::write_public(&user.certificate_file, &certificate_pem)?;
     pairs::put(&user.tls_certificate_file, &user.tls_key_file, &tls)?;
     announce(session, &session.file().full_name(user)).await;

@@ -9,22 +9,27 @@ use carecord_proto::common::ConfigGroup;
 
 use super::pass::lists_of_channels;
 use super::{at_ca, organisation, replaced};
-use crate::certificates::Certificate;
+use crate::certificates::{Certificate, is_random_serial};
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::configuring;
 use crate::error::{Failure, Outcome};
 use crate::membership::{client, registrar, said};
+use crate::output::{Format, Output};
 use crate::session::Session;
 use crate::state::{NodeEntry, UserEntry, replace_file};
 
 const REASON: &str = "unspecified";
 const KIND: &str = "client";
+const NO_KEYS: &str = "the CA's keys cannot be read, so the administrator's TLS certificates still open the orderers' \
+    administration API. Repeat this command with the keys";
 
 /// People of one organisation whose certificates hold no longer, once a channel has the list.
 pub struct Revoked {
     organisation: String,
     certificates: Vec<Certificate>,
+    /// Administrators' TLS certificates, which orderers look for on the same list.
+    tls: Vec<Certificate>,
     /// The list of the organisation's CA, if that runs.
     of_ca: Option<Bytes>,
 }
@@ -41,16 +46,24 @@ pub async fn revoke(session: &Session, users: &[&UserEntry]) -> Outcome<Revoked>
     for user in users {
         certificates.extend(replaced::certificates_of(user)?);
     }
+    let mut tls = Vec::from_iter(users.iter().flat_map(|it| replaced::tls_certificates_of(it)));
     let of_ca = match at_ca::required(session, &organisation)? {
         None => None,
         Some(ca) => {
             let mut ids: Vec<_> = certificates.iter().map(|one| one.common_name.clone()).collect();
             ids.sort();
             ids.dedup();
-            Some(at_ca::apart(move || at(&ca, &ids)).await?)
+            let (list, tls_list) = at_ca::apart(move || at(&ca, &ids)).await?;
+            // A thief can have enrolled for further TLS certificates. A list needs only their serial numbers.
+            if let Some(known) = tls.first().cloned() {
+                let entries = configuring::crl_entries(&tls_list).into_iter();
+                tls.extend(entries.map(|(serial, _)| Certificate { serial, ..known.clone() }));
+            }
+            Some(list)
         }
     };
-    Ok(Revoked { organisation, certificates, of_ca })
+    tls.retain(|it| is_random_serial(&it.serial));
+    Ok(Revoked { organisation, certificates, tls, of_ca })
 }
 
 /// Those of `users` whose current certificate is on the CRL of a channel.
@@ -87,9 +100,9 @@ fn marker(user: &UserEntry, certificate: &Certificate) -> PathBuf {
     replaced::folder(&user.certificate_file).join(format!("{}.revoked", certificate.fingerprint))
 }
 
-/// Revokes identities at a CA; the list it has then. Who is not known there becomes known as revoked, so that no
+/// Revokes identities at a CA; its signing and TLS lists afterwards. Who is not known there becomes known as revoked, so that no
 /// enrolment brings them back.
-fn at(ca: &NodeEntry, ids: &[String]) -> Outcome<Bytes> {
+fn at(ca: &NodeEntry, ids: &[String]) -> Outcome<(Bytes, Bytes)> {
     let (client, registrar) = (client(ca)?, registrar(ca)?);
     for id in ids {
         if !at_ca::is_known(&client, &registrar, id)? {
@@ -102,7 +115,8 @@ fn at(ca: &NodeEntry, ids: &[String]) -> Outcome<Bytes> {
         }
         client.revoke_identity(&registrar, id, REASON, false).map_err(said)?;
     }
-    client.gencrl(&registrar, false).map(Bytes::from).map_err(said)
+    let list = |tls| client.gencrl(&registrar, tls).map(Bytes::from).map_err(said);
+    Ok((list(false)?, list(true)?))
 }
 
 // === impl Revoked ===
@@ -112,14 +126,18 @@ impl Revoked {
     /// (bring-up made them) need one made with its keys.
     pub fn list(&self, session: &Session, root: &ConfigGroup) -> Outcome<Bytes> {
         if let Some(list) = &self.of_ca
+            && (self.tls.is_empty() || organisation(session, &self.organisation).is_err())
             && self.certificates.iter().all(|one| configuring::is_listed(list, one))
         {
+            if !self.tls.is_empty() {
+                Output::new(Format::Table, false).warning(NO_KEYS);
+            }
             return Ok(list.clone());
         }
         let mut before = configuring::lists(root, &self.organisation)?;
         before.extend(self.of_ca.clone());
         let (_, authority) = organisation(session, &self.organisation)?;
-        configuring::revocation_list(&authority, &self.certificates, &before, now_unix_s())
-            .map(Bytes::from)
+        let all = [self.certificates.as_slice(), &self.tls].concat();
+        configuring::revocation_list(&authority, &all, &before, now_unix_s()).map(Bytes::from)
     }
 }

@@ -1,5 +1,10 @@
 //! Administrators over time: another one is made, the first one's certificate is taken back; and nodes that are away.
 
+use std::path::Path;
+
+use carecord::participation;
+use carecord::session::Session;
+
 use crate::support::{Running, failure, json, text};
 
 const TOPOLOGY: &str = include_str!("../../topologies/bench.toml");
@@ -30,7 +35,30 @@ fn an_administrator_is_revoked_by_another_and_commands_act_as_the_other_from_the
     let next = ["chaincode", "approve", "bench", "--version", "2.0", "--organisation", "HospitalA"];
     json(&[&next[..], &["--dir", dir]].concat());
 
+    orderers_refuse_a_revoked_administrator(dir, text(&network.path("third.secret")));
     what_is_away_is_not_passed_over(dir);
+}
+
+/// With the current TLS certificate, and with one that was replaced before the revocation.
+fn orderers_refuse_a_revoked_administrator(dir: &str, secret: &str) {
+    let run = |line: &str| json(&Vec::from_iter(line.split(' ').chain(["--dir", dir])));
+    let ask = |it: &Session| participation::answers(it, it.file().node("orderer1").unwrap());
+    let before = Session::open(Path::new(dir)).unwrap();
+    let admin = before.file().admin("Orderer").unwrap();
+    let stolen = [&admin.tls_certificate_file, &admin.tls_key_file]
+        .map(|it| (it, std::fs::read(it).unwrap()));
+    run("cert renew --user Admin@Orderer");
+    run(&format!("identity register third --ca Orderer --type admin --secret-out {secret}"));
+    run(&format!("identity enroll third --ca Orderer --secret-file {secret} --user third"));
+    ask(&before).unwrap();
+    run("cert revoke --user Admin@Orderer --as third");
+    let is_refused = || ask(&before).unwrap_err().to_string().contains("certificate is revoked");
+    assert!(is_refused());
+    for (file, content) in stolen {
+        std::fs::write(file, content).unwrap();
+    }
+    assert!(is_refused());
+    ask(&Session::open(Path::new(dir)).unwrap()).unwrap();
 }
 
 /// On the same network, to spare another: a CA that is down is not replaced by its keys, and the next peer is asked for one

@@ -2,10 +2,12 @@
 
 use std::sync::Arc;
 
+use axum::Extension;
 use axum::extract::{Path, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
+use carecord_monitoring::operations::Caller;
 use carecord_proto::block;
 use carecord_proto::common::Block;
 use prost::Message;
@@ -28,7 +30,15 @@ enum Wanted {
 pub(super) async fn fetch(
     State(registrar): State<Arc<Registrar>>,
     Path((name, block)): Path<(String, String)>,
+    caller: Option<Extension<Caller>>,
 ) -> Response {
+    // An organisation's clinicians and patients have certificates of the same TLS CA, and may not read blocks.
+    if matches!(caller, Some(Extension(Caller::Anonymous | Caller::Verified))) {
+        return error(
+            StatusCode::FORBIDDEN,
+            "a TLS client certificate with the unit (OU) admin is required to fetch blocks",
+        );
+    }
     if let Err(refused) = checked(&name) {
         return refused;
     }

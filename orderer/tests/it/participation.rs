@@ -39,7 +39,8 @@ async fn c10_who_is_no_administrator_may_look_and_change_nothing() {
     let lead = format!("/carecord/v1/channels/{CHANNEL}/leader");
     let join_again = join(&cluster.genesis().clone());
     let update = Ask::form("PUT", CHANNELS, &[("config-update-envelope", b"x")]);
-    for ask in [join_again, update, Ask::new("POST", lead), of_channel("DELETE")] {
+    let block = Ask::new("GET", format!("{CHANNELS}/{CHANNEL}/blocks/0"));
+    for ask in [block, join_again, update, Ask::new("POST", lead), of_channel("DELETE")] {
         let what = format!("{} {}", ask.method, ask.path);
         for who in [cluster.person("joe", false), cluster.own_identity(0)] {
             let refused = cluster.ask_as(0, Some(who), ask.clone()).await.unwrap();
