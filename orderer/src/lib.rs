@@ -23,6 +23,7 @@ mod import;
 mod orderer;
 #[allow(clippy::result_large_err, reason = "an error is an answer, made once a request")]
 mod participation;
+mod preferred_leader;
 mod recovery;
 mod registrar;
 mod registry;
@@ -42,6 +43,7 @@ pub use error::Error;
 pub use import::{Import, StoredChain};
 pub use orderer::{ChannelStatus, Orderer, Statuses};
 pub use participation::{ConsenterView, Consenters};
+pub use preferred_leader::IsPreferred;
 pub use recovery::{Recovery, RecoveryError};
 pub use storage::INCARNATION;
 pub use verify::{LogReport, verify_log};

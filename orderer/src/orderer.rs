@@ -1,5 +1,6 @@
 //! A running orderer: its channels, its two listeners, and the end of it.
 
+use std::convert::Infallible;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,7 +19,7 @@ use crate::cluster::ClusterService;
 use crate::registrar::Registrar;
 use crate::registry::Registry;
 use crate::service::ClientService;
-use crate::{Config, Credentials, Error};
+use crate::{Config, Credentials, Error, IsPreferred, preferred_leader};
 
 /// Deliver streams at once, as in Fabric.
 const STREAMS: usize = 8192;
@@ -76,6 +77,15 @@ impl Orderer {
     /// The routes of channel participation, to be served over mutual TLS to the node's administrators alone.
     pub fn participation(&self) -> axum::Router {
         crate::participation::routes(Arc::clone(&self.registrar))
+    }
+
+    /// Hands the leadership of each channel to its preferred organisation, until the future is dropped.
+    pub fn prefer_leaders(
+        &self,
+        is_preferred: IsPreferred,
+    ) -> impl Future<Output = Infallible> + use<> {
+        let registry = Arc::clone(&self.registrar.registry);
+        async move { preferred_leader::keep(&registry, is_preferred).await }
     }
 
     /// Exchanges its certificates and keys while it runs.

@@ -107,11 +107,14 @@ impl Orderers {
     }
 
     /// The same, the leader first as far as is known: who passed an envelope on, and most lately, comes last.
-    pub(crate) fn leader_first(&self, bundle: &Bundle) -> Vec<Arc<Candidate>> {
+    ///
+    /// Among equals, an orderer of the organisation `own` comes first, because it is the nearest.
+    pub(crate) fn leader_first(&self, bundle: &Bundle, own: &str) -> Vec<Arc<Candidate>> {
         let mut candidates = self.shuffled(bundle);
         let lately = |at: &Instant| at.elapsed() < PASSED_ON_COUNTS;
-        candidates
-            .sort_by_cached_key(|it| (!it.orderer.is_up(), it.passed_on.lock().filter(lately)));
+        candidates.sort_by_cached_key(|it| {
+            (!it.orderer.is_up(), it.passed_on.lock().filter(lately), it.orderer.node.msp_id != own)
+        });
         candidates
     }
 

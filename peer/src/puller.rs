@@ -3,10 +3,12 @@
 //! Place in the flow: between the orderer's deliver service and `committer.rs`. A source that ends or sends a bad block is
 //! left for the next one, after a pause that grows while nothing is gained. One that has had no block for a while is left
 //! too, without a pause and without a word in the log: mostly there is none, but it may be cut off from the others.
-//! One that answers no probe is left after a second.
+//! One that answers no probe is left after a second. The organisation's own orderer takes each turn for as long as it is current.
 //!
 //! An organisation that is removed never gets the block that says so. Its peer learns it from the orderers, who all refuse
 //! it; from then on until one serves it again the channel is shut out, and the endorser answers nobody.
+
+mod nearest;
 
 use std::{sync::Arc, time::Duration};
 
@@ -53,13 +55,15 @@ enum Left {
     Silent,
     #[error("it answers no probe")]
     Unreached,
+    #[error("the organisation's own orderer is current")]
+    Distant,
     #[error(transparent)]
     Stop(#[from] Stop),
 }
 
 /// Follows the channel until the task is dropped or the channel halts.
 pub(crate) async fn pull(peer: Arc<Peer>, channel: Arc<Channel>) {
-    let (mut pause, mut was_unreached) = (PAUSES.0, false);
+    let (mut pause, mut was_unreached, mut has_failed) = (PAUSES.0, false, false);
     loop {
         let orderers = peer.orderers().of_channel(&channel.bundle());
         if orderers.is_empty() {
@@ -74,9 +78,16 @@ pub(crate) async fn pull(peer: Arc<Peer>, channel: Arc<Channel>) {
             {
                 continue;
             }
+            // The own orderer may be the one that has failed.
+            let own = match has_failed {
+                true => None,
+                false => nearest::instead_of(&peer, &channel, orderer).await,
+            };
+            let orderer = own.as_ref().unwrap_or(orderer);
             let (before, begun) = (channel.ledger().height(), tokio::time::Instant::now());
             let Err(left) = follow(&peer, &channel, orderer, was_unreached).await;
             was_unreached = matches!(left, Left::Unreached);
+            has_failed = !matches!(left, Left::Silent | Left::Distant);
             if let Left::Stop(stop @ (Stop::Halted(reason) | Stop::Storage(reason))) = &left {
                 tracing::error!(channel = channel.id(), reason, "channel halted");
                 channel.halt(reason.clone());
@@ -87,9 +98,9 @@ pub(crate) async fn pull(peer: Arc<Peer>, channel: Arc<Channel>) {
             }
             let address = &orderer.node.address;
             refusals += usize::from(matches!(left, Left::Forbidden));
-            let is_served = matches!(left, Left::Silent) || channel.ledger().height() > before;
+            let is_served = !has_failed || channel.ledger().height() > before;
             tell_shut_out(&channel, !is_served && (refusals == asked || channel.is_shut_out()));
-            if matches!(left, Left::Silent) {
+            if !has_failed {
                 tracing::debug!(channel = channel.id(), orderer = address, "source silent");
                 if channel.ledger().height() > before {
                     rest(&channel).await;
@@ -164,11 +175,13 @@ async fn follow(
         opened.map_err(|status| Left::Source(status.message().to_owned()))?.into_inner();
     tracing::debug!(channel = channel.id(), orderer = orderer.node.address, start, "following");
     let (hand_over, mut committing) = committing(peer, channel);
+    let mut is_distant = Box::pin(nearest::returns(peer, channel, orderer));
     loop {
         let response = tokio::select! {
             // A bad block or a halt is learnt from the committing side.
             ended = &mut committing => return Err(ended_with(ended)),
             response = awaited(orderer, is_patient, blocks.message()) => response,
+            () = &mut is_distant => Err(Left::Distant),
             never = doubt_orderers(peer, channel) => match never {},
         };
         is_patient = false;

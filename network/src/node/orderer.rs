@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use carecord_comm::{ClientAuth, HandshakeClock, ServerTls, TlsIdentity};
 use carecord_consensus::Acknowledge;
+use carecord_health::home;
 use carecord_monitoring::OrdererMetrics;
 use carecord_monitoring::operations::{administered, serve};
 use carecord_msp::{Msp, Signer};
@@ -59,10 +60,15 @@ pub(super) async fn run(config: &NodeConfig, path: &Path, observed: &Observed) -
     let node = (&shown as &dyn Renewable, &shown.listeners, beside.as_slice());
     let ended = tokio::select! {
         ended = watch::until_end(config, node, &channels, &observed.certificates) => ended,
+        never = orderer.prefer_leaders(is_home_of) => match never {},
         error = orderer.failed() => Err(failed(config, &error)),
     };
     orderer.stop().await;
     ended
+}
+
+fn is_home_of(channel: &str, msp_id: &str) -> bool {
+    home::parent(channel).is_some_and(|main| home::name(main, msp_id) == channel)
 }
 
 /// Serves channel participation while the process lives; without an address it is off.

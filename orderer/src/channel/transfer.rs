@@ -72,7 +72,11 @@ impl ChannelHandle {
         }
     }
 
-    async fn transfer_once(&self, to: NodeId, deadline: Instant) -> Result<(), TransferError> {
+    pub(crate) async fn transfer_once(
+        &self,
+        to: NodeId,
+        deadline: Instant,
+    ) -> Result<(), TransferError> {
         let (reply, outcome) = oneshot::channel();
         self.inbox().send(Input::Transfer { to, reply }).await;
         match timeout_at(deadline, outcome).await {

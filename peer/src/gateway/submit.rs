@@ -72,7 +72,8 @@ async fn order(
 ) -> Result<SubmitResponse, Status> {
     let mut pause = PAUSES.0;
     loop {
-        let orderers = peer.orderers().leader_first(&channel.bundle());
+        let orderers =
+            peer.orderers().leader_first(&channel.bundle(), peer.config().signer.msp_id());
         if orderers.is_empty() {
             return Err(Status::unavailable("no orderer nodes available"));
         }
