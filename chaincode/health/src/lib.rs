@@ -32,6 +32,7 @@ pub mod home;
 pub mod homes;
 pub mod identity;
 pub mod ids;
+mod keepers;
 pub mod keys;
 pub mod links;
 pub mod merkle;

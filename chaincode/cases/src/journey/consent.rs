@@ -37,6 +37,9 @@ pub(super) fn give(play: &mut Play<'_>) -> Result<(), String> {
         .org()
         .free(&["tag"])
         .call("consent:Recipients", |c| args![c.id("patient"), json!([c.id("tag")])])?;
+    play.by("practitioner").org().free(&["tag"]).call("consent:CustodiansFor", |c| {
+        args![c.id("patient"), json!([c.id("tag")]), c.id("tag")]
+    })?;
     for function in ["consent:RecipientsOf", "consent:Custodians"] {
         play.by("patient").call(function, |c| args![c.id("record")])?;
     }

@@ -17,7 +17,8 @@ use crate::{
     },
     error,
     identity::{self, custodian::Custodian},
-    ids::Id,
+    ids::{Id, MspId},
+    keepers,
     model::{DataKey, Orgs, Record, Subject},
     office,
     page::{self, Page},
@@ -46,6 +47,21 @@ pub(super) fn recipients(
     patient: Id,
     tags: Vec<Id>,
 ) -> Result<Vec<Recipient>, ContractError> {
+    let (author, owner, draft) = new_record(context, &patient, tags)?;
+    let mut billed = draft.clone();
+    if draft.tags.is_empty() && author.role == Role::Practitioner {
+        let orgs: Option<Orgs> = context.get(&state_keys::identity::orgs())?;
+        billed.tags.extend(orgs.iter().flat_map(|orgs| &orgs.msps).map(record_tag));
+    }
+    readers(context, owner, &author, &draft, &billed)
+}
+
+/// The author, the patient and the facts of a record that the caller may add.
+fn new_record(
+    context: &mut Context<'_>,
+    patient: &Id,
+    tags: Vec<Id>,
+) -> Result<(Subject, Subject, Facts), ContractError> {
     let author = person::caller(context)?;
     if tags.len() > TAGS_MAX {
         return Err(codes::VALUE.because("a record has at most 16 tags").at("/tags"));
@@ -53,13 +69,8 @@ pub(super) fn recipients(
     // An id that no record and no grant has: the draft is judged by its tags alone.
     let id = Id::new("0".repeat(32)).expect("32 hex digits");
     let draft = Facts { id, tags, created: context.now(), withdrawn: false };
-    let owner = writable_patient(context, &author, &patient, &draft)?;
-    let mut billed = draft.clone();
-    if draft.tags.is_empty() && author.role == Role::Practitioner {
-        let orgs: Option<Orgs> = context.get(&state_keys::identity::orgs())?;
-        billed.tags.extend(orgs.iter().flat_map(|orgs| &orgs.msps).map(record_tag));
-    }
-    readers(context, owner, &author, &draft, &billed)
+    let owner = writable_patient(context, &author, patient, &draft)?;
+    Ok((author, owner, draft))
 }
 
 /// `RecipientsOf(recordId)`: the same of a record that is there, for its owner and its author. Hidden or not makes no
@@ -81,9 +92,29 @@ pub(super) fn custodians(
     id: Id,
 ) -> Result<Vec<Custodian>, ContractError> {
     let (record, owner) = of_caller(context, &id)?;
+    unless_forbidden(context, &owner, &record.keepers)
+}
+
+/// `CustodiansFor(patientId, tags, recordId)`. The ledger chooses the keepers, because a gateway that chose them could collect two shares.
+pub(super) fn custodians_for(
+    context: &mut Context<'_>,
+    patient: Id,
+    tags: Vec<Id>,
+    id: Id,
+) -> Result<Vec<Custodian>, ContractError> {
+    let (author, owner, _) = new_record(context, &patient, tags)?;
+    let keepers = keepers::of_new(context, &id, &owner.msp, &author.msp)?;
+    unless_forbidden(context, &owner, &keepers)
+}
+
+fn unless_forbidden(
+    context: &mut Context<'_>,
+    owner: &Subject,
+    keepers: &[MspId],
+) -> Result<Vec<Custodian>, ContractError> {
     match emergency::preset(context, &owner.id)?.mode {
         EmergencyMode::Forbid => Ok(vec![]),
-        EmergencyMode::Allow | EmergencyMode::Summary => identity::custodians(context, &record),
+        EmergencyMode::Allow | EmergencyMode::Summary => identity::custodians(context, keepers),
     }
 }
 

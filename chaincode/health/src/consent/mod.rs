@@ -364,6 +364,16 @@ fn lists(contract: Contract) -> Contract {
         )
         .function(
             Function::evaluate(
+                "CustodiansFor",
+                "lists the custodians that a patient's new record would have",
+                &["patientId", "tags", "recordId"],
+                lists::custodians_for,
+            )
+            .roles(WRITERS)
+            .errors(&[DUPLICATE, PERSON, ABSENT, LIMIT, codes::VALUE]),
+        )
+        .function(
+            Function::evaluate(
                 "RecipientsOf",
                 "lists the readers for whom the data key of one of the caller's records must be wrapped",
                 &["recordId"],

@@ -61,7 +61,7 @@ pub(super) const ROUTES: &[(&str, Route, &str)] = &[
     ("consent", All(None), "Overdue EmergencyUses"),
     ("consent", Own, "Grant Revoke Explain EndAccess Keep RevokeWithoutHome Amend Approve Reject"),
     ("consent", Own, "ListRequests Link Unlink ListLinks SetEmergency ListMine"),
-    ("consent", Patient(at(0, "")), "MayMessage EndAccessFor Recipients"),
+    ("consent", Patient(at(0, "")), "MayMessage EndAccessFor Recipients CustodiansFor"),
     ("consent", Patient(at(0, "patient")), "Request BreakGlass"),
     ("consent", Object("record", at(0, "")), "Check Custodians RecipientsOf"),
     ("consent", Object("grant", at(0, "grant")), "Refer"),

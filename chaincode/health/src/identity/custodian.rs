@@ -8,7 +8,6 @@ use crate::{
     identity::key,
     ids::MspId,
     keys::{EncryptionKey, KeyRegistration, custodian_id},
-    model::Record,
     person, policy,
     state_keys::identity as keys,
 };
@@ -52,13 +51,13 @@ pub(super) fn get(context: &mut Context<'_>, org: MspId) -> Result<EncryptionKey
 /// The custodians of a record: its keepers, if there are two at least. One alone would hold the whole key.
 pub(crate) fn of(
     context: &mut Context<'_>,
-    record: &Record,
+    keepers: &[MspId],
 ) -> Result<Vec<Custodian>, ContractError> {
     let mut custodians = Vec::new();
-    if record.keepers.len() < 2 {
+    if keepers.len() < 2 {
         return Ok(custodians);
     }
-    for (share, org) in (1..).zip(&record.keepers) {
+    for (share, org) in (1..).zip(keepers) {
         let key = context.get(&keys::custodian(org))?;
         custodians.extend(key.map(|key| Custodian { org: org.clone(), share, key }));
     }

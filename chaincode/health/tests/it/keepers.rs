@@ -220,11 +220,14 @@ fn a_patient_who_forbids_emergencies_has_no_custodians() {
         keys.push((admin.caller().msp_id.clone(), register_custodian(&mut town, admin, 1, None)));
     }
     let new = new_record(&patient.id);
+    let ask = ["consent:CustodiansFor", &patient.id, "[]", new["id"].as_str().unwrap()];
+    let before: Vec<Custodian> = town.ok(&author.identity, &ask);
     let record: Record = town.ok(&author.identity, &["records:Add", &new.to_string()]);
     let custodians = |town: &mut Town| -> Vec<Custodian> {
         town.ok(&author.identity, &["consent:Custodians", record.id.as_str()])
     };
     let all = custodians(&mut town);
+    assert_eq!(before, all);
     assert!(all.len() >= 2, "one organisation has no key");
     for custodian in &all {
         assert_eq!(record.keepers[custodian.share as usize - 1], custodian.org);
@@ -240,6 +243,7 @@ fn a_patient_who_forbids_emergencies_has_no_custodians() {
     let forbid = json!({"mode": "forbid", "summary": []}).to_string();
     let _: Value = town.ok(&patient.identity, &["consent:SetEmergency", &forbid]);
     assert!(custodians(&mut town).is_empty());
+    assert!(town.ok::<Vec<Custodian>>(&author.identity, &ask).is_empty());
     assert_eq!(kept(&town), 0);
 }
 

@@ -24,25 +24,40 @@ const NEEDED: usize = 2;
 const SCANNED: usize = 1_000;
 
 /// Gives a record the keepers that it lacks: at first, or because there were too few organisations then.
-pub(super) fn complete(
+pub(crate) fn complete(
     context: &mut Context<'_>,
     record: &mut Record,
 ) -> Result<(), ContractError> {
-    if record.keepers.len() >= KEEPERS {
+    if record.keepers.is_empty() {
+        record.keepers = of_new(context, &record.id, &record.home, &record.org)?;
+        return Ok(());
+    }
+    fill(context, &record.id, &mut record.keepers)
+}
+
+/// The keepers of a new record, given the organisations of its patient and of its author.
+pub(crate) fn of_new(
+    context: &mut Context<'_>,
+    id: &Id,
+    patient: &MspId,
+    author: &MspId,
+) -> Result<Vec<MspId>, ContractError> {
+    // The author's organisation need not hold a home channel.
+    let mut keepers = vec![if home::is_at_home(context) { patient } else { author }.clone()];
+    fill(context, id, &mut keepers).map(|()| keepers)
+}
+
+fn fill(context: &mut Context<'_>, id: &Id, keepers: &mut Vec<MspId>) -> Result<(), ContractError> {
+    if keepers.len() >= KEEPERS {
         return Ok(());
     }
     let orgs: Option<Orgs> = context.get(&state_keys::identity::orgs())?;
     let mut others = orgs.map_or_else(Vec::new, |orgs| orgs.msps);
-    if record.keepers.is_empty() {
-        // The author's organisation need not hold a home channel.
-        let is_at_home = home::parent(context.channel_id()).is_some();
-        record.keepers.push(if is_at_home { &record.home } else { &record.org }.clone());
-    }
     // An organisation stays registered after it is removed from the channel.
-    others.retain(|org| !record.keepers.contains(org) && context.stub().is_member(org.as_str()));
-    others.sort_by_cached_key(|org| place(&record.id, org));
-    record.keepers.extend(others);
-    record.keepers.truncate(KEEPERS);
+    others.retain(|org| !keepers.contains(org) && context.stub().is_member(org.as_str()));
+    others.sort_by_cached_key(|org| place(id, org));
+    keepers.extend(others);
+    keepers.truncate(KEEPERS);
     Ok(())
 }
 
