@@ -106,6 +106,9 @@ pub(crate) async fn relay(
     if service == RELAYED_CALLS[0].0 {
         request = request.header("grpc-timeout", GATEWAY_PATIENCE);
     }
+    if let Some(tx_id) = headers.get(carecord_comm::AFTER) {
+        request = request.header(carecord_comm::AFTER, tx_id);
+    }
     let request = request
         .header(header::CONTENT_TYPE, "application/grpc")
         .header(header::TE, "trailers")

@@ -189,6 +189,16 @@ impl Ledger for OwnLedger {
         self.0.channel(channel).map_or(0, |channel| *channel.height().borrow())
     }
 
+    fn heights(&self, channel: &str) -> Option<tokio::sync::watch::Receiver<u64>> {
+        Some(self.0.channel(channel)?.height())
+    }
+
+    fn has_transaction(&self, channel: &str, tx_id: &str) -> bool {
+        self.0
+            .channel(channel)
+            .is_some_and(|it| matches!(it.ledger().tx_status(tx_id), Ok(Some(_))))
+    }
+
     fn is_unopened(&self, channel: &str) -> bool {
         self.0.unopened_channels().iter().any(|it| it == channel)
     }

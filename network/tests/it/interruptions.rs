@@ -177,6 +177,7 @@ async fn store(patient: &Actor<'_>, author: &Actor<'_>) {
             let Some(record) = new(before).await.pop() else { return false };
             let opened =
                 retry(|| patient.me.open_record(&record.id, Purpose::PatientRequest)).await;
+            assert!(patient.opens_for(&record, &custodians(&record)).await);
             opened.unwrap().content == b"a scan"
         },
         async |before| {

@@ -19,7 +19,7 @@ use tonic::{Code, Status};
 
 use crate::contents::Stored;
 use crate::copies::Kept;
-use crate::limits::{ANSWER_PATIENCE, CHUNKS_WAITING, NONCE_BYTES};
+use crate::limits::{ANSWER_PATIENCE, CHUNKS_WAITING, NONCE_BYTES, UNASKED_COPY_BYTES};
 use crate::proofs::shows;
 use crate::service::Inner;
 use crate::{Error, Neighbour, VaultService};
@@ -53,6 +53,20 @@ impl Copying {
 impl VaultService {
     /// Has a vault prove its copy, and sends it one if it has none, or a damaged one.
     pub(crate) async fn copy_at(&self, neighbour: &Neighbour, kept: &Kept) -> Result<Copy, Error> {
+        self.copy(neighbour, kept, false).await
+    }
+
+    /// Like [`Self::copy_at`] for a new upload. A small one is sent without asking first, which saves a round trip.
+    pub(crate) async fn copy_new(&self, neighbour: &Neighbour, kept: &Kept) -> Result<Copy, Error> {
+        self.copy(neighbour, kept, kept.size <= UNASKED_COPY_BYTES).await
+    }
+
+    async fn copy(
+        &self,
+        neighbour: &Neighbour,
+        kept: &Kept,
+        is_unasked: bool,
+    ) -> Result<Copy, Error> {
         if self.0.silent.lock().get(&neighbour.address).is_some_and(Presence::is_silent) {
             return Ok(Copy::Unreachable);
         }
@@ -63,14 +77,16 @@ impl VaultService {
         let cid = kept.cid.clone();
         let stored = tokio::task::spawn_blocking(move || inner.contents.stored(cid.as_str()));
         let stored = stored.await.map_err(|_| Error::Malformed("reading ended early"))??;
+        if is_unasked {
+            let sent = self.note_silence(neighbour, self.send_copy(neighbour, kept, stored));
+            return sent.await.unwrap_or(Ok(Copy::Unreachable));
+        }
         let blocks = stored.tree().blocks();
         let block = random()? % blocks.max(1);
         let asked = self.0.prove_request(neighbour, kept, block)?;
         let mut client = VaultClient::new(neighbour.connection.clone());
         let answer = tokio::time::timeout(ANSWER_PATIENCE, client.prove(asked));
-        let presence = Presence::new(neighbour.connection.clone());
-        let Some(answer) = presence.unless_silent(answer).await else {
-            self.0.silent.lock().insert(neighbour.address.clone(), presence);
+        let Some(answer) = self.note_silence(neighbour, answer).await else {
             return Ok(Copy::Unreachable);
         };
         match answer {
@@ -83,6 +99,20 @@ impl VaultService {
             }
             Err(_) => Ok(Copy::Unreachable),
         }
+    }
+
+    /// The answer to a call. A neighbour that stops responding is left out of further copies until it is back.
+    async fn note_silence<T>(
+        &self,
+        neighbour: &Neighbour,
+        call: impl Future<Output = T>,
+    ) -> Option<T> {
+        let presence = Presence::new(neighbour.connection.clone());
+        let answer = presence.unless_silent(Box::pin(call)).await;
+        if answer.is_none() {
+            self.0.silent.lock().insert(neighbour.address.clone(), presence);
+        }
+        answer
     }
 
     async fn send_copy(

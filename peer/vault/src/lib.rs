@@ -7,6 +7,7 @@
 //!
 //! Everything here is primary data: it cannot be rebuilt from blocks, so it is durable before it is confirmed.
 
+mod after;
 mod anchors;
 mod caller;
 mod cards;
@@ -108,6 +109,14 @@ pub trait Ledger: Send + Sync + 'static {
     /// The number of blocks that the peer has committed on a channel; 0 if unknown.
     fn height(&self, _channel: &str) -> u64 {
         0
+    }
+    /// A receiver that changes with each block that the peer commits on a channel.
+    fn heights(&self, _channel: &str) -> Option<tokio::sync::watch::Receiver<u64>> {
+        None
+    }
+    /// Whether the peer has committed a transaction.
+    fn has_transaction(&self, channel: &str, tx_id: &str) -> bool {
+        self.valid_transaction(channel, tx_id).is_some()
     }
     /// Whether the peer has a ledger of this channel that it cannot open.
     fn is_unopened(&self, _channel: &str) -> bool {

@@ -23,12 +23,16 @@ pub const OBJECT_BUFFERS_KIB: u32 = 128 << 10;
 pub const CHUNKS_WAITING: usize = 2;
 /// Threads that write contents at once, and threads that write key shares. More would only wait for the disk, and cost memory.
 pub(crate) const WRITE_THREADS: usize = 32;
+/// Bytes of an upload that is copied to a second vault without asking whether that one has it.
+pub(crate) const UNASKED_COPY_BYTES: u64 = 64 << 10;
 /// Uploads and downloads at a time.
 pub const TRANSFERS_MAX: usize = 512;
 /// Uploads and downloads of one person at a time.
 pub const TRANSFERS_PER_CALLER: usize = 64;
 /// How long a transfer may stand still before it is given up.
 pub const TRANSFER_PAUSE_MAX: std::time::Duration = std::time::Duration::from_secs(20);
+/// How long a request waits for the transaction that it names.
+pub const TRANSACTION_WAIT: std::time::Duration = std::time::Duration::from_secs(2);
 /// Wraps stored by one request.
 pub const WRAPS_PER_REQUEST: usize = 1_000;
 /// Wraps of one version that are stored before it is committed.

@@ -52,7 +52,7 @@ impl VaultService {
         let (Some(kept), vault) = (upload, self.clone()) else { return };
         let copying = tokio::spawn(async move {
             for other in vault.0.places_of_upload(&kept).iter().take(COPIES) {
-                if matches!(vault.copy_at(other, &kept).await, Ok(Copy::Proven | Copy::Sent)) {
+                if matches!(vault.copy_new(other, &kept).await, Ok(Copy::Proven | Copy::Sent)) {
                     return;
                 }
             }

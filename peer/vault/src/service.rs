@@ -8,9 +8,10 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use carecord_comm::Presence;
 use carecord_comm::vault::vault_server::Vault;
 use carecord_proto::carecord::vault::{
-    CardsResponse, ChartResponse, CustodianResponse, DeleteWrapsResponse, ErasuresResponse,
-    GetResponse, ProveResponse, PutRequest, PutResponse, PutWrapsResponse, RefusalsResponse,
-    ReleaseWrapResponse, SignedRequest, put_request,
+    CardsHeader, CardsResponse, ChartHeader, ChartResponse, CustodianResponse, DeleteWrapsResponse,
+    ErasuresResponse, GetResponse, ProveResponse, PutRequest, PutResponse, PutWrapsHeader,
+    PutWrapsResponse, RefusalsResponse, ReleaseShareHeader, ReleaseWrapHeader, ReleaseWrapResponse,
+    SignedRequest, put_request,
 };
 use carecord_sealing::EncryptionKey;
 use parking_lot::Mutex;
@@ -305,20 +306,23 @@ impl Vault for VaultService {
         &self,
         request: Request<SignedRequest>,
     ) -> Result<Response<PutWrapsResponse>, Status> {
-        let signed = request.into_inner();
-        let put = move |inner: &Inner| inner.put_wraps(&signed).map(|()| PutWrapsResponse {});
-        self.serve_write("put_wraps", put).await
+        let put = |signed| {
+            let put = move |inner: &Inner| inner.put_wraps(&signed).map(|()| PutWrapsResponse {});
+            self.serve_write("put_wraps", put)
+        };
+        self.after_commit::<PutWrapsHeader, _, _>(request, put).await
     }
 
     async fn release_wrap(
         &self,
         request: Request<SignedRequest>,
     ) -> Result<Response<ReleaseWrapResponse>, Status> {
-        let signed = request.into_inner();
-        let release = move |inner: &Inner| {
-            Ok(ReleaseWrapResponse { wrap: Some(inner.release_wrap(&signed)?) })
+        let release = |signed| {
+            self.serve("release_wrap", move |inner| {
+                Ok(ReleaseWrapResponse { wrap: Some(inner.release_wrap(&signed)?) })
+            })
         };
-        self.serve("release_wrap", release).await
+        self.after_commit::<ReleaseWrapHeader, _, _>(request, release).await
     }
 
     async fn delete_wraps(
@@ -333,16 +337,16 @@ impl Vault for VaultService {
         &self,
         request: Request<SignedRequest>,
     ) -> Result<Response<CardsResponse>, Status> {
-        let signed = request.into_inner();
-        self.serve_write("cards", move |inner| inner.cards(&signed)).await
+        let serve = |signed| self.serve_write("cards", move |inner| inner.cards(&signed));
+        self.after_commit::<CardsHeader, _, _>(request, serve).await
     }
 
     async fn chart(
         &self,
         request: Request<SignedRequest>,
     ) -> Result<Response<ChartResponse>, Status> {
-        let signed = request.into_inner();
-        let served = self.serve_write("chart", move |inner| inner.chart(&signed)).await?;
+        let serve = |signed| self.serve_write("chart", move |inner| inner.chart(&signed));
+        let served = self.after_commit::<ChartHeader, _, _>(request, serve).await?;
         let (answer, protecting) = served.into_inner();
         match protecting {
             Some(Protection::Committed(channel, asked)) => self.protect(&channel, asked).await?,
@@ -364,11 +368,12 @@ impl Vault for VaultService {
         &self,
         request: Request<SignedRequest>,
     ) -> Result<Response<ReleaseWrapResponse>, Status> {
-        let signed = request.into_inner();
-        let release = move |inner: &Inner| {
-            Ok(ReleaseWrapResponse { wrap: Some(inner.release_share(&signed)?) })
+        let release = |signed| {
+            self.serve("release_share", move |inner| {
+                Ok(ReleaseWrapResponse { wrap: Some(inner.release_share(&signed)?) })
+            })
         };
-        self.serve("release_share", release).await
+        self.after_commit::<ReleaseShareHeader, _, _>(request, release).await
     }
 
     async fn refusals(

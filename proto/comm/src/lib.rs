@@ -65,7 +65,7 @@ pub use in_turn::InTurn;
 pub use introduction::Introduction;
 pub use limits::{Limits, MAX_MESSAGE_BYTES};
 pub use places::come_again;
-pub use presence::Presence;
+pub use presence::{Presence, connect_early};
 pub use quota::{Quota, QuotaPermit};
 pub use refusals::Reservations;
 pub use server::{
@@ -118,6 +118,9 @@ pub const TOO_FEW: &str =
 pub const AWAIT_COMMIT: &str = "carecord-await-commit";
 /// A header of that answer: the number of the block in which the transaction is valid. Without it, ask `CommitStatus`.
 pub const VALID_IN_BLOCK: &str = "carecord-valid-in-block";
+/// A header of ours on a vault request: the id of a transaction that the vault's peer is to commit first. An error that has this
+/// header too is final. After any other error, ask `CommitStatus` and repeat the request.
+pub const AFTER: &str = "carecord-after";
 /// A header of ours on an orderer's `Deliver`: only a consenter with a leader is to answer a strict request. An orderer without a
 /// vote otherwise answers while it has any source of blocks, which may be as far behind as it is.
 pub const REQUIRE_LEADER: &str = "carecord-require-leader";

@@ -86,6 +86,11 @@ impl Presence {
     }
 }
 
+/// Opens a connection in the background, so that a later call does not wait for the handshakes of TCP and TLS.
+pub fn connect_early(connection: Channel) {
+    tokio::spawn(timeout(crate::limits::CONNECT_TIMEOUT, answers(connection)));
+}
+
 /// Probes until the node answers, or nobody cares any more. A refusal of the first probe is no silence: calls get it too.
 async fn look_for(connection: Channel, state: Weak<watch::Sender<State>>) {
     let tell = |found| state.upgrade().map(|state| state.send_replace(found)).is_some();

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use carecord_health::ids::{Id, MspId};
 use carecord_sdk::Error;
 use carecord_sdk::health::Person;
+use futures::future::join_all;
 
 use crate::chain;
 use crate::codes::Code;
@@ -58,13 +59,13 @@ impl Acting {
         &self,
         call: impl AsyncFn(&Person) -> Result<T, Error>,
     ) -> Outcome<T> {
+        chain::connect_to_settle(&self.session, &self.channel);
         let done = self.ask(call).await?;
-        // A peer that is down is not waited for; it changes nothing about what was done.
-        let _ = chain::settle(&self.session, &self.channel).await;
         // Only a holder can ask for a home channel's height.
-        for home in self.person.visited_homes() {
-            let _ = chain::settle(&self.session, &home).await;
-        }
+        let homes = self.person.visited_homes();
+        let channels = std::iter::once(&self.channel).chain(&homes);
+        // A peer that is down is not waited for; it changes nothing about what was done.
+        join_all(Vec::from_iter(channels.map(|it| chain::settle(&self.session, it)))).await;
         Ok(done)
     }
 

@@ -1,7 +1,7 @@
 //! The lines to an organisation's peers: a call takes the one that answered last, and the next if that is gone or silent.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use carecord_comm::{InTurn, Presence};
 use tonic::transport::Channel;
@@ -14,17 +14,29 @@ pub(crate) struct Lines {
     all: Vec<(Channel, Arc<Presence>)>,
     /// A peer that is back is behind, so nobody returns to it without need.
     current: AtomicUsize,
+    is_used: AtomicBool,
 }
 
 impl Lines {
     pub(crate) fn to(channel: Channel) -> Self {
-        Self { all: Vec::new(), current: AtomicUsize::new(0) }.and(channel)
+        Self::of(Vec::new()).and(channel)
     }
 
     pub(crate) fn and(&self, channel: Channel) -> Self {
         let mut all = self.all.clone();
         all.push((channel.clone(), Arc::new(Presence::new(channel))));
-        Self { all, current: AtomicUsize::new(0) }
+        Self::of(all)
+    }
+
+    fn of(all: Vec<(Channel, Arc<Presence>)>) -> Self {
+        Self { all, current: AtomicUsize::new(0), is_used: AtomicBool::new(false) }
+    }
+
+    /// Opens the connection that the first call will take.
+    pub(crate) fn connect_early(&self) {
+        if !self.is_used.swap(true, Ordering::Relaxed) {
+            carecord_comm::connect_early(self.all[self.current()].0.clone());
+        }
     }
 
     pub(crate) fn are_several(&self) -> bool {
@@ -39,7 +51,7 @@ impl Lines {
     /// All lines of several sets, if there are any.
     pub(crate) fn joined<'a>(sets: impl Iterator<Item = &'a Self>) -> Option<Self> {
         let all = Vec::from_iter(sets.flat_map(|set| set.all.iter().cloned()));
-        (!all.is_empty()).then(|| Self { all, current: AtomicUsize::new(0) })
+        (!all.is_empty()).then(|| Self::of(all))
     }
 
     /// Each line's connection, and whether its peer responds.
@@ -75,6 +87,7 @@ impl Lines {
         &self,
         call: impl Fn(Channel) -> F,
     ) -> Result<T, Status> {
+        self.is_used.store(true, Ordering::Relaxed);
         match self.all.as_slice() {
             [(only, _)] => Box::pin(call(only.clone())).await,
             _ => Box::pin(self.in_turn(call)).await,

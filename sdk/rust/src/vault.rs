@@ -1,5 +1,6 @@
 //! The vault of one organisation: store and fetch ciphertexts, store, release and delete wraps.
 
+mod after;
 mod cards;
 mod chart;
 mod custody;
@@ -80,6 +81,8 @@ pub struct Vault {
     name: String,
     channel_id: String,
     signer: Arc<dyn Signer>,
+    /// The id of a transaction that the vault's peer must have, or empty.
+    after: String,
 }
 
 /// The version of a record that names, or will name, a content.
@@ -117,7 +120,7 @@ impl Vault {
     pub fn new(peer: &PeerAt, msp_id: &str, channel_id: &str, signer: Arc<dyn Signer>) -> Self {
         let lines = Arc::new(Lines::to(peer.channel.clone()));
         let name = vault_name(msp_id, &peer.address);
-        Self { lines, name, channel_id: channel_id.to_owned(), signer }
+        Self { lines, name, channel_id: channel_id.to_owned(), signer, after: String::new() }
     }
 
     /// Stores a ciphertext that a version of a record will name, and answers its content id.
@@ -132,7 +135,7 @@ impl Vault {
             let parts = std::iter::once(header).chain(chunks.iter().cloned());
             let parts: Vec<_> = parts.map(|part| PutRequest { part: Some(part) }).collect();
             Ok(self
-                .ask(parts, |mut at, it| async move { at.put(tokio_stream::iter(it)).await })
+                .ask(parts, |mut at, it| async move { at.put(it.map(tokio_stream::iter)).await })
                 .await)
         };
         patiently(put).await?;

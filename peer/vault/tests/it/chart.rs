@@ -115,3 +115,23 @@ async fn many_ciphertexts_come_in_one_answer_without_those_that_are_absent_or_do
     assert!(vault.get_many(&too_many[1..]).await.unwrap().iter().all(Option::is_some));
     refused(vault.get_many(&too_many).await, "too many content ids");
 }
+
+/// These vaults have no gateway, so a client that fell back to `CommitStatus` would get another error.
+#[tokio::test]
+async fn a_request_waits_for_the_transaction_that_it_names_and_a_refusal_is_final() {
+    let scene = Scene::new().await;
+    scene.store().await;
+    let ids = json!([scene.record.id]).to_string();
+    let tx_id = scene.ward.act(&scene.patient, &["records:OpenMine", &ids]);
+    let (patient, kid) = (vault(&scene, &scene.patient).await, &scene.patient.kid);
+    let arrive = scene.ward.delay(&tx_id);
+    refused(patient.release_many(&tx_id, kid).await, DENIED);
+    let patient = patient.after(&tx_id);
+    let later = async {
+        tokio::time::sleep(std::time::Duration::from_millis(200)).await;
+        arrive();
+    };
+    let (released, ()) = tokio::join!(patient.release_many(&tx_id, kid), later);
+    assert_eq!(released.unwrap(), [share(&scene)]);
+    refused(patient.release_many(&tx_id, kid).await, DENIED);
+}

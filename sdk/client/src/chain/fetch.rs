@@ -95,6 +95,20 @@ pub async fn headers_as(
     read(session, node, user, channel, (range, SeekContentType::HeaderWithSig), each).await
 }
 
+/// Waits until `node` has block `number`. Returns `None` if it fails or refuses.
+pub(super) async fn arrival(
+    session: &Session,
+    node: &NodeEntry,
+    channel: &str,
+    number: u64,
+) -> Option<()> {
+    let reader = session.file().reader(&node.organisation).ok()?;
+    let answers =
+        open(session, node, reader, channel, Range::From(number), SeekContentType::HeaderWithSig);
+    let mut answers = answers.await.ok()?;
+    matches!(answers.next().await, Some(Ok(Answer::Block(_)))).then_some(())
+}
+
 /// Whether an orderer votes on `channel` and has a leader. An orderer of 0.3.0 also says so while it only follows.
 pub async fn has_leader(session: &Session, node: &NodeEntry, channel: &str) -> Outcome<bool> {
     let reader = session.file().reader(&node.organisation)?;

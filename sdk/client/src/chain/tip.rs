@@ -5,10 +5,11 @@ use std::time::Duration;
 use carecord_comm::Presence;
 use carecord_proto::block as wire;
 use carecord_proto::common::BlockchainInfo;
+use futures::future::try_join_all;
 use prost::Message;
 use serde::Serialize;
 
-use super::fetch::{Range, headers_as};
+use super::fetch::{Range, arrival, headers_as};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::session::Session;
@@ -19,6 +20,8 @@ const SETTLE: Duration = Duration::from_secs(30);
 const SETTLE_AWAY: Duration = Duration::from_secs(2);
 /// For an answer from a peer whose organisation has another one.
 const ANSWER_REDUNDANT: Duration = Duration::from_millis(300);
+/// For a block that is on its way to a distant peer.
+const BLOCK_IN_FLIGHT: Duration = Duration::from_millis(500);
 const SETTLE_POLL: Duration = Duration::from_millis(10);
 
 /// The end of a chain as one node sees it.
@@ -109,14 +112,22 @@ async fn known_tip(session: &Session, node: &NodeEntry, channel: &str) -> Outcom
 /// waits for them first. Who is away endorses nothing, and delays nobody.
 pub async fn settle(session: &Session, channel: &str) -> Outcome<()> {
     let file = session.file();
-    let peers: Vec<&NodeEntry> = file.peers_on(file.channel(Some(channel))?).collect();
-    let heights = peers.iter().map(|node| height_if_there(session, node, channel));
-    let heights = futures::future::try_join_all(heights).await?;
+    let (here, away): (Vec<&NodeEntry>, Vec<_>) =
+        file.peers_on(file.channel(Some(channel))?).partition(|node| node.is_here());
+    let mut heights =
+        try_join_all(here.iter().map(|it| height_if_there(session, it, channel))).await?;
+    let expected = heights.iter().copied().max().flatten();
+    heights.extend(
+        try_join_all(away.iter().map(|it| height_soon(session, it, channel, expected))).await?,
+    );
     let Some(target) = heights.iter().copied().max().flatten() else {
         let cause = format!("no peer of channel {channel} can be reached");
         return Err(Failure::new(Code::GatewayUnreachable, cause));
     };
-    for (node, _) in peers.into_iter().zip(heights).filter(|(_, height)| height.is_some()) {
+    for (node, height) in here.into_iter().chain(away).zip(heights) {
+        if height.is_none_or(|it| it >= target) {
+            continue;
+        }
         let deadline = tokio::time::Instant::now() + settle_timeout(session, node);
         while height_if_there(session, node, channel).await?.is_some_and(|it| it < target) {
             if tokio::time::Instant::now() >= deadline {
@@ -130,6 +141,30 @@ pub async fn settle(session: &Session, channel: &str) -> Outcome<()> {
         }
     }
     Ok(())
+}
+
+/// Opens the connections to other hosts that [`settle`] will need.
+pub(crate) fn connect_to_settle(session: &Session, channel: &str) {
+    let file = session.file();
+    let peers = file.channel(Some(channel)).into_iter().flat_map(|it| file.peers_on(it));
+    let connect = |node: &NodeEntry| session.connect(node, file.reader(&node.organisation)?);
+    peers.filter(|node| !node.is_here()).flat_map(connect).for_each(carecord_comm::connect_early);
+}
+
+/// A distant peer gets a block at about the same moment as the question. Waiting for it there saves asking again.
+async fn height_soon(
+    session: &Session,
+    node: &NodeEntry,
+    channel: &str,
+    expected: Option<u64>,
+) -> Outcome<Option<u64>> {
+    let reached = async {
+        let arrived = arrival(session, node, channel, expected?.checked_sub(1)?);
+        let patience = BLOCK_IN_FLIGHT.min(settle_timeout(session, node));
+        tokio::time::timeout(patience, Box::pin(arrived)).await.ok()?.and(expected)
+    };
+    let (height, reached) = futures::join!(height_if_there(session, node, channel), reached);
+    Ok(height?.max(reached))
 }
 
 fn settle_timeout(session: &Session, peer: &NodeEntry) -> Duration {

@@ -9,6 +9,8 @@ use carecord_health::model::Record;
 use carecord_health::records::ListAccess;
 use carecord_health::vocabulary::Purpose;
 use carecord_proto::carecord::vault::{SealedCard, Wrap};
+use futures::{StreamExt, TryStreamExt, stream};
+use tokio::sync::mpsc;
 
 use super::chart::kept_by;
 use super::contents::Source;
@@ -19,6 +21,9 @@ use super::{Person, Upload};
 use crate::card::Card;
 use crate::effect::persist;
 use crate::{Error, wrap};
+
+/// Patients whose cards are asked for at the same time.
+const PATIENTS_AT_ONCE: usize = 8;
 
 impl Person {
     /// Like [`Person::add_large_record`], with a card.
@@ -68,20 +73,58 @@ impl Person {
         Ok(cards)
     }
 
+    /// [`Person::cards`] for a list from [`Person::own_chart`] and [`Person::readable`]. Missing keys are delivered meanwhile.
+    pub async fn cards_of_list(
+        &self,
+        records: &[Record],
+        purpose: Purpose,
+    ) -> Result<BTreeMap<Id, Card>, Error> {
+        let (own, shared): (Vec<_>, Vec<_>) =
+            records.iter().cloned().partition(|it| it.owner == self.id);
+        let (cards, has_new_keys, _) = futures::join!(
+            Box::pin(self.cards(records, purpose)),
+            self.deliver_aside(&own, Purpose::PatientRequest),
+            self.deliver_aside(&shared, purpose),
+        );
+        let mut cards = cards?;
+        if has_new_keys {
+            let unread = Vec::from_iter(own.into_iter().filter(|it| !cards.contains_key(&it.id)));
+            cards.extend(Box::pin(self.cards(&unread, purpose)).await?);
+        }
+        Ok(cards)
+    }
+
     async fn cards_here(
         &self,
         records: &[Record],
         purpose: Purpose,
     ) -> Result<BTreeMap<Id, Card>, Error> {
+        // The first vault that knows of a card starts the transactions. The others' answers come in meanwhile.
+        let (found, mut first) = mpsc::channel(1);
+        let early = async {
+            let patients = first.recv().await.unwrap_or_default();
+            self.browse_each(&patients, records, purpose).await.map(|cards| (patients, cards))
+        };
+        let (all, (browsed, mut cards)) =
+            futures::try_join!(self.with_cards(records, found), early)?;
+        cards.extend(self.browse_each(&(&all - &browsed), records, purpose).await?);
+        Ok(cards)
+    }
+
+    async fn browse_each(
+        &self,
+        patients: &BTreeSet<Id>,
+        records: &[Record],
+        purpose: Purpose,
+    ) -> Result<BTreeMap<Id, Card>, Error> {
         let mut charts = BTreeMap::<&Id, Vec<Record>>::new();
-        for record in self.carded(records).await? {
+        for record in records.iter().filter(|it| patients.contains(&it.owner)) {
             charts.entry(&record.owner).or_default().push(record.clone());
         }
-        let mut cards = BTreeMap::new();
-        for (patient, chart) in charts {
-            cards.extend(self.browse(patient, &chart, purpose).await?);
-        }
-        Ok(cards)
+        let calls = Vec::from_iter(
+            charts.iter().map(|(patient, chart)| self.browse(patient, chart, purpose)),
+        );
+        Ok(BTreeMap::from_iter(stream::iter(calls).buffered(PATIENTS_AT_ONCE).try_concat().await?))
     }
 
     pub(super) async fn store_sealed_card(
@@ -97,22 +140,31 @@ impl Person {
             sealed,
             ..SealedCard::default()
         };
-        let store = |keeper| async move {
-            me.known_at(keeper, tx_id).await?;
-            me.vault(keeper)?.put_card(sealed.clone()).await
-        };
+        let store =
+            |keeper| async move { me.vault(keeper)?.after(tx_id).put_card(sealed.clone()).await };
         at_keepers(std::slice::from_ref(record), store).await.map(drop)
     }
 
-    async fn carded<'a>(&self, records: &'a [Record]) -> Result<Vec<&'a Record>, Error> {
+    /// The patients who have a card among these records. The first answer that names any also goes to `found` at once.
+    async fn with_cards(
+        &self,
+        records: &[Record],
+        found: mpsc::Sender<BTreeSet<Id>>,
+    ) -> Result<BTreeSet<Id>, Error> {
+        let found = &found;
         let find = |keeper| async move {
-            match self.vault(keeper)?.find_cards(&kept_by(keeper, records)).await {
-                Err(error) if error.is_of_older_peer() => Ok(Vec::new()),
-                found => found,
+            let ids = match self.vault(keeper)?.find_cards(&kept_by(keeper, records)).await {
+                Err(error) if error.is_of_older_peer() => BTreeSet::new(),
+                ids => BTreeSet::from_iter(ids?),
+            };
+            let carded = records.iter().filter(|it| ids.contains(it.id.as_str()));
+            let patients = BTreeSet::from_iter(carded.map(|it| it.owner.clone()));
+            if !patients.is_empty() {
+                let _ = found.try_send(patients.clone());
             }
+            Ok(patients)
         };
-        let found = BTreeSet::from_iter(at_keepers(records, find).await?.into_values().flatten());
-        Ok(records.iter().filter(|record| found.contains(record.id.as_str())).collect())
+        Ok(at_keepers(records, find).await?.into_values().flatten().collect())
     }
 
     async fn browse(
@@ -124,9 +176,8 @@ impl Person {
         let args = [patient.to_string(), purpose.as_str().to_owned()];
         let (_, tx_id) = &self.submit_noted::<ListAccess>("records:Browse", args).await?;
         let release = |keeper| async move {
-            self.known_at(keeper, tx_id).await?;
             let (ids, kid) = (kept_by(keeper, chart), self.kid());
-            self.vault(keeper)?.release_cards(&ids, kid.as_str(), tx_id).await
+            self.vault(keeper)?.after(tx_id).release_cards(&ids, kid.as_str(), tx_id).await
         };
         let mut answers = BTreeMap::<String, Vec<SealedCard>>::new();
         for answer in at_keepers(chart, release).await?.into_values().flatten() {
@@ -140,6 +191,7 @@ impl Person {
 
     /// A keeper that was away may have an older card: what most have comes first.
     fn opened_card(&self, record: &Record, answers: &[SealedCard]) -> Option<Card> {
+        answers.iter().find(|answer| !answer.sealed.is_empty())?;
         let mut copies = Vec::from_iter(answers.iter().map(|answer| &answer.sealed));
         copies.sort_by_key(|copy| answers.iter().filter(|it| it.sealed != **copy).count());
         let shares = Vec::from_iter(answers.iter().filter_map(|answer| answer.wrap.as_ref()));

@@ -95,6 +95,16 @@ impl Person {
             }
             keys => keys?,
         };
+        self.seal_opened(records, keys, to).await
+    }
+
+    /// Stores a reader's shares of these data keys. Returns the records that are left.
+    pub(super) async fn seal_opened(
+        &self,
+        records: &[Record],
+        keys: Vec<Option<DataKey>>,
+        to: &SealTo,
+    ) -> Result<Vec<Record>, Error> {
         let (mut shares, mut left) = (BTreeMap::<&MspId, Vec<ChartWrap>>::new(), Vec::new());
         for (record, key) in records.iter().zip(keys) {
             let Some(key) = key else {
@@ -122,7 +132,10 @@ impl Person {
     }
 
     /// Opens records by one transaction; for each its key, if all keepers that answer have a good share.
-    async fn data_keys(&self, records: &[Record]) -> Result<Vec<Option<DataKey>>, Error> {
+    pub(super) async fn data_keys(
+        &self,
+        records: &[Record],
+    ) -> Result<Vec<Option<DataKey>>, Error> {
         let ids = Vec::from_iter(records.iter().map(|record| &record.id));
         let ((), tx_id) = &match self.submit_noted("records:OpenMineToPass", [json(&ids)]).await {
             Err(error) if error.is_of_older_peer() => {
@@ -131,8 +144,8 @@ impl Person {
             opened => opened?,
         };
         let released = at_keepers(records, |keeper| async move {
-            self.known_at(keeper, tx_id).await?;
-            let wraps = self.vault(keeper)?.release_many(tx_id, self.kid().as_str()).await?;
+            let wraps =
+                self.vault(keeper)?.after(tx_id).release_many(tx_id, self.kid().as_str()).await?;
             Ok(BTreeMap::from_iter(
                 wraps.into_iter().filter_map(|it| Some((it.record_id, it.wrap?))),
             ))

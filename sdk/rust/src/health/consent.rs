@@ -49,7 +49,7 @@ impl Person {
 
     /// Writes a grant of any form; if it permits one person to read, the data keys that it covers are wrapped to them.
     ///
-    /// Records that it names are opened while the ledger takes the grant: a doctor may be waiting. Idempotent: the grant's id
+    /// Its records are opened while the ledger takes the grant: a doctor may be waiting. Idempotent: the grant's id
     /// is the idempotency key. A permit by name lifts a block on that person: see [`Person::block_lifted_by`].
     pub async fn give(&self, new: &NewGrant) -> Result<Grant, Error> {
         operation(self.followed(new, Box::pin(self.permit(new)))).await
@@ -61,6 +61,11 @@ impl Person {
         new: &NewGrant,
         written: impl Future<Output = Result<Grant, Error>>,
     ) -> Result<Grant, Error> {
+        if new.scope.as_ref().is_none_or(|it| it.records.is_none()) {
+            let (grant, opened) = futures::join!(written, self.open_for_grant(new));
+            let grant = grant?;
+            return self.hand_on_with(&grant, &opened).await.map(|_| grant);
+        }
         let (grant, ready) = futures::join!(written, self.open_named(new));
         let grant = grant?;
         match ready {

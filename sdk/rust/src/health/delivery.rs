@@ -20,7 +20,7 @@ use serde::de::DeserializeOwned;
 use super::Person;
 use super::chart::kept_by;
 use super::quorum::at_keepers;
-use crate::effect::aside;
+use crate::effect::{Effect, aside, observed};
 use crate::wrap::NEEDED;
 use crate::{Error, operation};
 
@@ -69,9 +69,9 @@ impl Person {
         operation(self.deliver(&records, purpose, usize::MAX)).await
     }
 
-    /// The same beside a list; a failure leaves it to the next one.
-    pub(super) async fn deliver_aside(&self, records: &[Record], purpose: Purpose) {
-        let _ = aside(self.deliver(records, purpose, REPAIRS_MAX)).await;
+    /// The same for records that were just listed. A failure leaves it to the next list. Returns whether it stored a key.
+    pub(super) async fn deliver_aside(&self, records: &[Record], purpose: Purpose) -> bool {
+        aside(observed(self.deliver(records, purpose, REPAIRS_MAX))).await.1 != Effect::None
     }
 
     async fn deliver(

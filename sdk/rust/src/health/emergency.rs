@@ -90,8 +90,10 @@ impl Person {
         let ask = |custodian| {
             let kid = kid.as_str();
             async move {
-                self.known_at(custodian, tx_id).await?;
-                self.vault(custodian)?.release_share(record.id.as_str(), kid, tx_id).await
+                self.vault(custodian)?
+                    .after(tx_id)
+                    .release_share(record.id.as_str(), kid, tx_id)
+                    .await
             }
         };
         let mut asked: FuturesUnordered<_> = record.keepers.iter().map(ask).collect();
@@ -173,8 +175,18 @@ impl Person {
     ) -> Result<Vec<Wrap>, Error> {
         let id = record.id.to_string();
         let custodians: Vec<Custodian> = self.agreed("consent:Custodians", &[id]).await?;
+        self.shares_for(&custodians, record, key)
+    }
+
+    /// The same for custodians on whom two organisations have agreed.
+    pub(super) fn shares_for(
+        &self,
+        custodians: &[Custodian],
+        record: &Record,
+        key: &DataKey,
+    ) -> Result<Vec<Wrap>, Error> {
         let mut verified = Vec::with_capacity(custodians.len());
-        for Custodian { org, share, key } in &custodians {
+        for Custodian { org, share, key } in custodians {
             let owner = custodian_id(org);
             let public = verified_key(self.network().name(), &owner, key)?;
             verified.push((owner, *share, key.registration.kid.as_str(), public));

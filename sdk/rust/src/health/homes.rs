@@ -213,6 +213,24 @@ impl Person {
         home::parent(self.channel_name()).is_some()
     }
 
+    /// Opens the connections to the vaults of a patient's channel in the background, for a call that will need them.
+    pub async fn connect_for(&self, patient: &Id) {
+        if let Ok(there) = self.at(patient).await {
+            there.connect_to(&there.organisations().unwrap_or_default());
+        }
+    }
+
+    /// The same for the holders of the home channel that the person is pinned to. The main channel has too many.
+    pub(super) fn connect_to_holders(&self) {
+        if self.is_on_home_channel() {
+            self.connect_to(&self.organisations().unwrap_or_default());
+        }
+    }
+
+    pub(super) fn connect_to(&self, orgs: &[MspId]) {
+        orgs.iter().filter_map(|org| self.lines_to(org).ok()).for_each(|it| it.connect_early());
+    }
+
     /// Whether a member has the channel's ledger and vault.
     pub(super) fn holds(&self, org: &str) -> bool {
         self.contract.holders.as_ref().is_none_or(|all| all.iter().any(|it| it == org))

@@ -9,18 +9,18 @@ use carecord_health::ids::{Id, MspId};
 use carecord_health::model::Record;
 use carecord_health::vocabulary::Purpose;
 use carecord_proto::carecord::vault::Wrap;
-use futures::StreamExt;
 use futures::stream::FuturesUnordered;
+use futures::{FutureExt, StreamExt};
 
 use super::Person;
 use super::chart::SealTo;
 use super::protection::Stored;
-use super::quorum::{LAST_PATIENCE, enough};
+use super::quorum::{LAST_PATIENCE, beside, enough};
 use super::records::binding;
+use crate::Error;
 use crate::effect::{aside, persist};
 use crate::seal::DataKey;
 use crate::wrap::{self, NEEDED};
-use crate::{Commit, Error};
 
 /// By what right wraps are stored, and which transaction the vaults' peers must know first.
 #[derive(Clone, Copy)]
@@ -51,8 +51,14 @@ impl Person {
     ) -> Result<(), Error> {
         let all: BTreeSet<&MspId> = record.keepers.iter().collect();
         let needed = record.keepers.len().min(NEEDED.into());
-        let confirmed = self.store_at((record, key), wraps, under, &all, needed).await?;
         let me = self.at(&record.owner).await?;
+        let copied = me.protect_content(record, under.tx_id, stored).boxed().shared();
+        let storing = me.store_at((record, key), wraps, under, &all, needed);
+        let confirmed = beside(storing, copied.clone()).await?;
+        // A holder that has not confirmed its shares may never answer.
+        let is_copied =
+            record.keepers.first().is_some_and(|it| confirmed.contains(&it)) && copied.await;
+        let stored = if is_copied { Stored::Shares } else { stored };
         Box::pin(me.protect(std::slice::from_ref(record), &confirmed, stored)).await
     }
 
@@ -76,8 +82,7 @@ impl Person {
             let number = if count == 1 { 0 } else { place as u32 + 1 };
             let shares = shares.iter().filter(|wrap| wrap.share == number).cloned().collect();
             async move {
-                me.known_at(keeper, under.tx_id).await?;
-                let vault = me.vault(keeper)?;
+                let vault = me.vault(keeper)?.after(under.tx_id);
                 vault.put_wraps(record.id.as_str(), shares, under.referral).await
             }
         };
@@ -91,9 +96,8 @@ impl Person {
         let me = &*self.at(&record.owner).await?;
         let ask = |keeper| async move {
             let answer = async {
-                me.known_at(keeper, tx_id).await?;
                 let (id, kid) = (record.id.as_str(), me.kid());
-                me.vault(keeper)?.release_wrap(id, kid.as_str(), tx_id).await
+                me.vault(keeper)?.after(tx_id).release_wrap(id, kid.as_str(), tx_id).await
             };
             (keeper, answer.await)
         };
@@ -267,19 +271,6 @@ impl Person {
             false => {
                 Err(Error::Untrusted("a peer names other keepers of the record than others do"))
             }
-        }
-    }
-
-    /// Waits until an organisation's peer has committed a transaction: its vault believes no other ledger. An empty id stands for
-    /// a transaction of an earlier call, which is not waited for.
-    pub(super) async fn known_at(&self, org: &MspId, tx_id: &str) -> Result<(), Error> {
-        if tx_id.is_empty() {
-            return Ok(());
-        }
-        match Commit::new(self.network_at(org)?, tx_id).wait_valid().await {
-            // What became of it is known: only this vault cannot be used.
-            Err(Error::Gateway { status, .. }) => Err(Error::gateway("vault", *status)),
-            known => known.map(drop),
         }
     }
 }

@@ -124,12 +124,8 @@ impl Person {
         tx_id: Option<&str>,
     ) -> Option<Vec<SignedReceipt>> {
         let ids = tombstones.iter().map(|left| left.record.to_string()).collect();
-        let asked = async {
-            if let Some(tx_id) = tx_id {
-                self.known_at(org, tx_id).await?;
-            }
-            self.vault(org)?.delete_many(ids, None).await
-        };
+        let vault = self.vault(org).ok()?.after(tx_id.unwrap_or_default());
+        let asked = vault.delete_many(ids, None);
         self.lines_to(org).ok()?.unless_silent(asked).await?.ok()
     }
 

@@ -13,6 +13,7 @@ mod cards;
 mod channels;
 mod chart;
 pub mod claims;
+mod committing;
 mod consent;
 mod contents;
 mod delivery;
@@ -87,6 +88,7 @@ pub use pools::freeze_batch;
 pub use providing::{Provided, Settled, Tended};
 pub use records::{Content, Opened};
 pub use recovery::KeyChange;
+pub use sharing::OpenedKeys;
 pub use storage::{OpenedChallenge, object_root};
 pub use telemetry::{Sample, Samples};
 pub use uploads::Upload;
@@ -295,14 +297,15 @@ impl Person {
         parse(&self.funded(function, args).await?)
     }
 
-    /// Like [`Self::submit`], with the transaction's id, for those who wait until other peers know it.
+    /// Like [`Self::submit`], with the transaction's id, for those who go on at the vaults.
     async fn submit_noted<T: DeserializeOwned>(
         &self,
         function: &str,
         args: impl IntoIterator<Item = String>,
     ) -> Result<(T, String), Error> {
         let proposal = self.contract.proposal(function).arguments(args);
-        let transaction = self.contract.endorse(proposal).await?;
+        let connect = |there: &Contract| self.with_contract(there.clone()).connect_to_holders();
+        let transaction = self.contract.endorse_after(proposal, &connect).await?;
         let result = parse(transaction.result())?;
         let commit = transaction.commit().await?;
         Ok((result, commit.tx_id().to_owned()))

@@ -100,8 +100,7 @@ impl Person {
         let (CustodyAccess { record, versions, .. }, tx_id) =
             &me.submit_noted("office:Open", args).await?;
         let release = |keeper| async move {
-            me.known_at(keeper, tx_id).await?;
-            me.vault(keeper)?.release_many(tx_id, me.kid().as_str()).await
+            me.vault(keeper)?.after(tx_id).release_many(tx_id, me.kid().as_str()).await
         };
         let released = at_keepers(std::slice::from_ref(record), release).await?;
         let rows = Vec::from_iter(released.into_values().flatten().filter_map(|it| it.wrap));

@@ -19,6 +19,21 @@ pub(super) enum Stored {
 }
 
 impl Person {
+    /// Has the first holder see to a second copy of a new ciphertext while the shares are stored. Returns whether it did.
+    pub(super) async fn protect_content(
+        &self,
+        record: &Record,
+        tx_id: &str,
+        stored: Stored,
+    ) -> bool {
+        // Two holders get a request for spare shares in any case.
+        let [first, _, _, ..] = record.keepers.as_slice() else { return false };
+        let request =
+            Protect { record_ids: vec![record.id.to_string()], absent: Vec::new(), contents: true };
+        let protected = async { self.vault(first)?.after(tx_id).protect(request).await };
+        stored == Stored::Version && !tx_id.is_empty() && protected.await.is_ok()
+    }
+
     /// `confirmed` are the holders that have stored their shares. If a record has none to spare, they keep spare shares.
     pub(super) async fn protect(
         &self,

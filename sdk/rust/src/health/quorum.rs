@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 use carecord_health::ids::MspId;
 use carecord_health::model::Record;
+use futures::future::{Either, select};
 use futures::stream::FuturesUnordered;
 use futures::{StreamExt, TryFutureExt};
 
@@ -64,6 +65,14 @@ pub(super) async fn enough<Name: Ord, T, F: Future<Output = Result<T, Error>>>(
         done.extend(answer);
     }
     Ok(done)
+}
+
+/// Waits for `main`, and lets `side` make progress meanwhile.
+pub(super) async fn beside<T>(main: impl Future<Output = T>, side: impl Future + Unpin) -> T {
+    match select(Box::pin(main), side).await {
+        Either::Left((answer, _)) => answer,
+        Either::Right((_, main)) => main.await,
+    }
 }
 
 #[cfg(test)]

@@ -99,11 +99,13 @@ impl Person {
         Ok(records)
     }
 
-    pub(super) async fn own_chart(&self) -> Result<Vec<Record>, Error> {
+    /// [`Person::my_records`] without the delivery of keys.
+    pub async fn own_chart(&self) -> Result<Vec<Record>, Error> {
         self.list("records:ListMine", &[]).await
     }
 
-    pub(super) async fn readable(&self, purpose: Purpose) -> Result<Vec<Record>, Error> {
+    /// [`Person::records_for_me`] without the delivery of keys.
+    pub async fn readable(&self, purpose: Purpose) -> Result<Vec<Record>, Error> {
         self.list("records:ListForMe", &[purpose.as_str().to_owned()]).await
     }
 

@@ -4,21 +4,35 @@ use carecord_health::claims::{Claim, record_tag};
 use carecord_health::consent::decision::{Facts, Question, Reader, decide};
 use carecord_health::consent::{Grant, Grantee, NewGrant};
 use carecord_health::identity::PublicSubject;
-use carecord_health::ids::Id;
+use carecord_health::ids::{Id, MspId};
 use carecord_health::model::Record;
+use carecord_health::page::Page;
+use carecord_health::records::OPENED_MAX;
 use carecord_health::vocabulary::{Decision, Effect, Purpose, Verb};
 use futures::{StreamExt, TryStreamExt, stream};
 
-use super::Person;
-use super::chart::SealTo;
+use super::chart::{SealTo, kept_by};
 use super::keepers::Under;
 use super::protection::Stored;
 use super::records::Access;
+use super::{Person, json, random_id};
 use crate::Error;
 use crate::effect::persist;
+use crate::seal::DataKey;
 
 /// Records whose keys are handed on at the same time.
 pub(super) const RECORDS_AT_ONCE: usize = 8;
+
+/// Data keys of the caller's own records, from [`Person::open_for_grant`].
+#[derive(Default)]
+pub struct OpenedKeys(Vec<(Record, DataKey)>);
+
+impl OpenedKeys {
+    /// None if the record has changed since it was opened.
+    fn key_of(&self, record: &Record) -> Option<&DataKey> {
+        self.0.iter().find(|(it, _)| it == record).map(|(_, key)| key)
+    }
+}
 
 impl Person {
     /// Wraps to the person whom a grant permits to read the data keys of the records that it covers now.
@@ -29,10 +43,68 @@ impl Person {
     ///
     /// Answers the records that were left out because the caller has no key to them.
     pub async fn hand_on_covered(&self, grant: &Grant, own: Purpose) -> Result<Vec<Id>, Error> {
-        persist(|| self.hand_on_lacking(grant, own)).await
+        let opened = &OpenedKeys::default();
+        persist(|| self.hand_on_lacking(grant, own, opened)).await
     }
 
-    async fn hand_on_lacking(&self, grant: &Grant, own: Purpose) -> Result<Vec<Id>, Error> {
+    /// Opens the first records whose keys the reader of a new grant will need. Run it beside [`Person::permit`], so that the two
+    /// transactions commit together. It opens nothing if the ledger would refuse the grant, and a failure only costs time.
+    pub async fn open_for_grant(&self, new: &NewGrant) -> OpenedKeys {
+        Box::pin(self.open_lacking(new)).await.unwrap_or_default()
+    }
+
+    /// [`Person::hand_on_covered`] for a patient who has called [`Person::open_for_grant`].
+    pub async fn hand_on_with(&self, grant: &Grant, opened: &OpenedKeys) -> Result<Vec<Id>, Error> {
+        persist(|| self.hand_on_lacking(grant, Purpose::PatientRequest, opened)).await
+    }
+
+    /// One peer's word decides only what the patient opens. Two organisations agree later on what is handed on, and to whom.
+    async fn open_lacking(&self, new: &NewGrant) -> Result<OpenedKeys, Error> {
+        let Grantee::Subject { subject } = &new.grantee else { return Ok(OpenedKeys::default()) };
+        let me = &*self.at(&self.id).await?;
+        me.connect_to_holders();
+        let preview =
+            me.evaluate("consent:Grant", [json(&NewGrant { id: random_id()?, ..new.clone() })]);
+        let first_page = me.evaluate("records:ListMine", [String::new(), OPENED_MAX.to_string()]);
+        let (grant, to, Page { items: mut records, .. }) =
+            futures::try_join!(preview, me.subject(subject), first_page)?;
+        records.retain(covered_by(&grant, &to, &[]));
+        let nearest = MspId::new(me.primary()?).ok_or(Error::Answer("own MSP id"))?;
+        let (vault, kid) = (me.vault(&nearest)?, me.key_of(&to)?.kid);
+        let sealed = vault.find_many(kept_by(&nearest, &records), kid.as_str()).await?;
+        records.retain(|it| {
+            it.keepers.contains(&nearest) && !sealed.iter().any(|id| id == it.id.as_str())
+        });
+        if records.is_empty() {
+            return Ok(OpenedKeys::default());
+        }
+        records.iter().for_each(|it| me.connect_to(&it.keepers));
+        let keys = me.data_keys(&records).await?;
+        let opened = records.into_iter().zip(keys).filter_map(|(it, key)| Some((it, key?)));
+        Ok(OpenedKeys(opened.collect()))
+    }
+
+    /// Like [`Self::seal_chart`], but opens no record a second time.
+    async fn seal_with(
+        &self,
+        records: Vec<Record>,
+        opened: &OpenedKeys,
+        to: &SealTo,
+    ) -> Result<Vec<Record>, Error> {
+        let (known, others): (Vec<_>, Vec<_>) =
+            records.into_iter().partition(|it| opened.key_of(it).is_some());
+        let keys = known.iter().map(|it| opened.key_of(it).cloned()).collect();
+        let (left, others_left) =
+            futures::join!(self.seal_opened(&known, keys, to), self.seal_chart(&others, to));
+        Ok([left?, others_left?].concat())
+    }
+
+    async fn hand_on_lacking(
+        &self,
+        grant: &Grant,
+        own: Purpose,
+        opened: &OpenedKeys,
+    ) -> Result<Vec<Id>, Error> {
         let Grantee::Subject { subject } = &grant.grantee else { return Ok(vec![]) };
         let me = &*self.at(&grant.patient).await?;
         let records = async {
@@ -52,7 +124,7 @@ impl Person {
             futures::try_join!(records, claims, me.agreed_subject(subject))?;
         records.retain(covered_by(grant, &to, &claims));
         if grant.patient == *me.id() && !records.is_empty() {
-            records = me.seal_chart(&records, &me.key_of(&to)?).await?;
+            records = Box::pin(me.seal_with(records, opened, &me.key_of(&to)?)).await?;
         }
         let passed_on = grant.parent.is_some() && grant.patient != *me.id();
         let referral = if passed_on { grant.id.as_str() } else { "" };

@@ -1,16 +1,9 @@
 //! Storing a record or a new version, in an order that no interruption can spoil (decision 46).
 //!
-//! ```text
-//! upload ──► endorse ──► pending key shares ──► commit ──► who may read now ──► their shares, and the custodians'
-//! ```
-//!
-//! The readers are asked for again after the commit. A grant that was committed earlier is in that answer. A grant that is
-//! committed later finds the record and its patient's key, and hands the key on itself.
+//! This module uploads the content and finishes interrupted calls. `committing` has the steps from the endorsement on.
 
-use std::collections::BTreeSet;
 use std::io::{Read, Seek};
 
-use bytes::Bytes;
 use carecord_health::consent::Recipient;
 use carecord_health::error::{ABSENT, STATE, TAKEN};
 use carecord_health::ids::{ContentId, Id, MspId};
@@ -18,28 +11,20 @@ use carecord_health::keys::{is_office, office_id};
 use carecord_health::model::{Record, RecordStatus};
 use carecord_health::records::{NewRecord, NewVersion};
 use carecord_health::vocabulary::Purpose;
-use carecord_proto::carecord::vault::PendingKeys;
 use carecord_proto::hash::sha256;
+use futures::FutureExt;
 use serde::de::IgnoredAny;
 
+use super::committing::{Audience, Written};
 use super::contents::{Source, commitment};
-use super::keepers::Under;
-use super::protection::Stored;
-use super::quorum::enough;
-use super::records::binding;
-use super::{Person, Upload, json, parse, random_id};
+use super::{Person, Upload, json, random_id};
 use crate::card::Card;
 use crate::effect::persist;
 use crate::seal::{self, Binding, DataKey};
-use crate::vault::PENDING_WRAPS_MAX;
-use crate::wrap::{self, NEEDED};
-use crate::{Error, operation};
+use crate::{Error, Transaction, operation};
 
 /// Ciphertext format 1, see [`crate::seal`].
 const FORMAT: u32 = seal::FORMAT as u32;
-/// How often a vault is offered pending shares, and the pause between: its peer may not know a new author yet.
-const PENDING_TRIES: u32 = 3;
-const PENDING_PAUSE: std::time::Duration = std::time::Duration::from_millis(200);
 
 /// What a new record is to be, apart from its content.
 #[derive(Clone, Copy)]
@@ -48,15 +33,6 @@ pub(super) struct Draft<'a> {
     pub(super) patient: &'a Id,
     pub(super) tags: &'a [Id],
     pub(super) card: Option<&'a Card>,
-}
-
-/// A committed version.
-pub(super) struct Written {
-    pub(super) record: Record,
-    /// Whether enough vaults had its key before the commit; vaults of an older release do not take it then.
-    has_key: bool,
-    /// Whether all readers and custodians have got the key since.
-    pub(super) handed_out: Result<(), Error>,
 }
 
 impl Person {
@@ -139,17 +115,35 @@ impl Person {
 
     pub(super) async fn first_version(
         &self,
-        Draft { upload, patient, tags, card }: Draft<'_>,
+        draft: Draft<'_>,
         data_key: Id,
         content: &mut Source<'_>,
     ) -> Result<Written, Error> {
+        let Draft { upload, patient, tags, card } = draft;
         self.check_message(patient, card).await?;
-        // First: a record whose key could be wrapped to nobody must not come to be.
-        let readers = self.recipients(patient, tags).await?;
+        let args = [patient.to_string(), json(&tags), upload.id.to_string()];
+        // Nothing is uploaded for an author whom their own gateway refuses.
+        self.evaluate::<IgnoredAny>("consent:Recipients", args[..2].to_vec()).await?;
         let me = &*self.at(patient).await?;
+        me.connect_to_holders();
+        let (readers, custodians, transaction) = futures::join!(
+            me.recipients(patient, tags).boxed(),
+            me.expected_custodians("consent:CustodiansFor", &args).boxed(),
+            Box::pin(me.endorse_first(draft, data_key, content)),
+        );
+        let audience = Audience { readers: readers?, custodians: custodians? };
+        Box::pin(me.commit_version(transaction?, &upload.key, audience, card)).await
+    }
+
+    async fn endorse_first(
+        &self,
+        Draft { upload, patient, tags, .. }: Draft<'_>,
+        data_key: Id,
+        content: &mut Source<'_>,
+    ) -> Result<Transaction, Error> {
         let binding = Binding { record_id: upload.id.as_str(), version: 1 };
-        let org = MspId::new(me.primary()?).ok_or(Error::Answer("own MSP id"))?;
-        let (sent, commitment) = content.store(&me.vault(&org)?, &upload.key, binding).await?;
+        let org = MspId::new(self.primary()?).ok_or(Error::Answer("own MSP id"))?;
+        let (sent, commitment) = content.store(&self.vault(&org)?, &upload.key, binding).await?;
         let new = NewRecord {
             id: upload.id.clone(),
             patient: patient.clone(),
@@ -160,7 +154,7 @@ impl Person {
             commitment,
             tags: (!tags.is_empty()).then(|| tags.to_vec()),
         };
-        Box::pin(me.commit_version(("records:Add", json(&new)), &upload.key, readers, card)).await
+        self.endorse_version("records:Add", json(&new)).await
     }
 
     /// Stores the next version of a record, sealed under a key of its own; only a records office can still open the earlier one.
@@ -234,104 +228,14 @@ impl Person {
             data_key: random_id()?,
             commitment,
         };
-        let call = ("records:AddVersion", json(&new));
-        let written = Box::pin(me.commit_version(call, &key, readers, card)).await?;
-        written.handed_out.map(|()| written.record)
-    }
-
-    /// Commits a version whose content is uploaded, with its key at the vaults before, and hands the key out.
-    async fn commit_version(
-        &self,
-        (function, argument): (&str, String),
-        key: &DataKey,
-        readers: Vec<Recipient>,
-        card: Option<&Card>,
-    ) -> Result<Written, Error> {
-        let proposal = self.contract.proposal(function).arguments([argument]).build()?;
-        let transaction = proposal.endorse().await?;
-        let record: Record = parse(transaction.result())?;
-        let card = card.map(|card| card.seal(key, binding(&record))).transpose()?.map(Bytes::from);
-        let pending_at = self.store_pending((&record, key), &readers, card.clone()).await?;
-        let commit = transaction.commit().await?;
-        self.remember(&record.id);
-
-        let (version, tx_id) = ((&record, key), commit.tx_id());
-        let mut handed_out = persist(|| self.hand_out(version, &readers, tx_id)).await;
-        if let Some(card) = card.filter(|_| handed_out.is_ok() && pending_at < record.keepers.len())
-        {
-            handed_out = persist(|| self.store_sealed_card(&record, card.clone(), tx_id)).await;
-        }
-        let has_key = pending_at >= record.keepers.len().min(NEEDED.into());
-        Ok(Written { record, has_key, handed_out })
-    }
-
-    /// Gives each keeper of an endorsed version its shares for the first readers, and the card; returns how many took them.
-    async fn store_pending(
-        &self,
-        (record, key): (&Record, &DataKey),
-        readers: &[Recipient],
-        card: Option<Bytes>,
-    ) -> Result<usize, Error> {
-        self.check_endorsed_keepers(record).await?;
-        let mut first = readers.to_vec();
-        first.sort_by_key(|it| (it.subject != record.owner, it.subject != self.id));
-        first.truncate(PENDING_WRAPS_MAX);
-        let count = record.keepers.len();
-        let wraps = self.wraps((record, key), first)?;
-        let shares = Vec::from_iter(wraps.iter().map(|it| wrap::in_shares(it, key, count)));
-        let mut calls = Vec::new();
-        for (place, keeper) in record.keepers.iter().enumerate() {
-            let keys = PendingKeys {
-                record_id: record.id.to_string(),
-                data_key_id: record.data_key.to_string(),
-                patient_id: record.owner.to_string(),
-                wraps: shares.iter().filter_map(|it| it.get(place).cloned()).collect(),
-                card: card.clone().unwrap_or_default(),
-            };
-            calls.push((place, self.offer_pending(keeper, keys)));
-        }
-        let answers = enough(calls, |done| done.len() >= count.min(NEEDED.into())).await?;
-        Ok(answers.into_values().filter(|is_stored| *is_stored).count())
-    }
-
-    async fn offer_pending(&self, keeper: &MspId, keys: PendingKeys) -> Result<bool, Error> {
-        let vault = self.vault(keeper)?;
-        for _ in 1..PENDING_TRIES {
-            match vault.store_pending(keys.clone()).await {
-                Err(error) if error.is_denied() => tokio::time::sleep(PENDING_PAUSE).await,
-                answer => return answer,
-            }
-        }
-        vault.store_pending(keys).await
-    }
-
-    /// Before the commit only the gateway vouches for the keepers. It must not get enough shares into one vault to open a wrap.
-    pub(super) async fn check_endorsed_keepers(&self, record: &Record) -> Result<(), Error> {
-        let is_sound = match record.keepers.len() {
-            1 => self.agreed::<Vec<IgnoredAny>>("identity:Orgs", &[]).await?.len() == 1,
-            count => BTreeSet::from_iter(&record.keepers).len() == count,
-        };
-        is_sound.then_some(()).ok_or(Error::Untrusted("a peer names too few keepers of the record"))
-    }
-
-    /// Wraps the key of a committed version to everyone who may read it now, to `more`, and to the custodians.
-    async fn hand_out(
-        &self,
-        (record, key): (&Record, &DataKey),
-        more: &[Recipient],
-        tx_id: &str,
-    ) -> Result<(), Error> {
-        let me = &*self.at(&record.owner).await?;
         let id = [record.id.to_string()];
-        let (mut readers, custody) = futures::try_join!(
-            Box::pin(me.agreed::<Vec<Recipient>>("consent:RecipientsOf", &id)),
-            Box::pin(me.emergency_shares(record, key)),
-        )?;
-        let known = BTreeSet::from_iter(readers.iter().map(|it| it.subject.clone()));
-        readers.extend(more.iter().filter(|it| !known.contains(&it.subject)).cloned());
-        let mut wraps = me.wraps((record, key), readers)?;
-        wraps.extend(custody);
-        me.store_wraps((record, key), &wraps, Under { tx_id, referral: "" }, Stored::Version).await
+        let (transaction, custodians) = futures::join!(
+            me.endorse_version("records:AddVersion", json(&new)).boxed(),
+            me.expected_custodians("consent:Custodians", &id).boxed(),
+        );
+        let (transaction, audience) = (transaction?, Audience { readers, custodians: custodians? });
+        let written = Box::pin(me.commit_version(transaction, &key, audience, card)).await?;
+        written.handed_out.map(|()| written.record)
     }
 
     /// The record that an earlier call with this draft has committed, with its key handed out; none if there is no such record.
@@ -341,6 +245,7 @@ impl Person {
         content: &mut Source<'_>,
     ) -> Result<Option<Record>, Error> {
         let me = &*self.at(draft.patient).await?;
+        me.connect_to_holders();
         let Draft { upload, patient, tags, .. } = draft;
         let Some(record) = me.authored(&upload.id).await? else { return Ok(None) };
         let is_same = (&record.owner, &record.author, record.tags.as_slice())
@@ -366,7 +271,12 @@ impl Person {
 
     /// A record of which the caller is the patient or an author.
     async fn authored(&self, id: &Id) -> Result<Option<Record>, Error> {
-        match self.agreed("records:Authored", &[id.to_string()]).await {
+        let agreed = async {
+            // One peer's word is enough for the usual answer. If it is wrong, the ledger refuses the id as taken.
+            self.evaluate::<IgnoredAny>("records:Authored", [id.to_string()]).await?;
+            self.agreed("records:Authored", &[id.to_string()]).await
+        };
+        match agreed.await {
             Err(error) if error.is_refused(ABSENT.id) || error.is_of_older_peer() => Ok(None),
             // A home channel that patients have left answers so for every id that it lacks.
             Err(error) if error.is_wrong_channel() => Ok(None),

@@ -142,8 +142,18 @@ impl Contract {
         &self,
         proposal: ProposalBuilder,
     ) -> BoxFuture<'_, Result<Transaction, Error>> {
+        self.endorse_after(proposal, &|_| {})
+    }
+
+    /// The same. `located` is called as soon as the channel is known.
+    pub(crate) fn endorse_after<'a>(
+        &'a self,
+        proposal: ProposalBuilder,
+        located: &'a (dyn Fn(&Self) + Sync),
+    ) -> BoxFuture<'a, Result<Transaction, Error>> {
         Box::pin(async move {
             let attempt = |there: Self, prefix| {
+                located(&there);
                 let proposal = proposal.on(there.network(), prefix);
                 async move { proposal.build()?.endorse().await }
             };

@@ -2,9 +2,7 @@
 
 use std::sync::Arc;
 
-use carecord_comm::MAX_MESSAGE_BYTES;
 use carecord_comm::vault::replication_client::ReplicationClient;
-use carecord_comm::vault::vault_client::VaultClient;
 use carecord_proto::carecord::vault::{GetResponse, ReplicasHeader};
 use tonic::transport::Channel;
 use tonic::{Status, Streaming};
@@ -48,16 +46,6 @@ impl Vault {
 
     pub(super) fn connection(&self, line: usize) -> Channel {
         self.lines.all()[line].0.clone()
-    }
-
-    /// Sends a request to whichever replica answers.
-    pub(super) async fn ask<M: Clone, T, F: Future<Output = Result<T, Status>>>(
-        &self,
-        message: M,
-        method: impl Fn(VaultClient<Channel>, M) -> F,
-    ) -> Result<T, Status> {
-        let client = |to| VaultClient::new(to).max_decoding_message_size(MAX_MESSAGE_BYTES);
-        self.lines.ask(|to| method(client(to), message.clone())).await
     }
 
     /// The result of a transfer on `line`, or `None` if that replica has failed and another one answers.

@@ -55,6 +55,7 @@ pub(crate) struct Peer {
     bundle: Arc<Bundle>,
     health: Mutex<MemoryLedger>,
     transactions: Mutex<BTreeMap<String, Committed>>,
+    height: tokio::sync::watch::Sender<u64>,
     time: Mutex<Option<i64>>,
 }
 
@@ -116,6 +117,10 @@ impl Ledger for View {
         self.peer.transactions.lock().unwrap().get(tx_id).cloned()
     }
 
+    fn heights(&self, _: &str) -> Option<tokio::sync::watch::Receiver<u64>> {
+        Some(self.peer.height.subscribe())
+    }
+
     fn health_value(&self, _: &str, key: &str) -> Option<Vec<u8>> {
         let key = ("health".to_owned(), key.to_owned());
         let health = self.peer.health.lock().unwrap();
@@ -162,6 +167,7 @@ impl Ward {
             bundle: Arc::new(bundle(&members, &orderer)),
             health: Mutex::new(MemoryLedger::new(carecord_health::chaincode())),
             transactions: Mutex::default(),
+            height: tokio::sync::watch::Sender::default(),
             time: Mutex::default(),
         };
         let admin =
@@ -272,6 +278,15 @@ impl Ward {
     /// The configuration of the channel.
     pub(crate) fn bundle(&self) -> Arc<Bundle> {
         Arc::clone(&self.peer.bundle)
+    }
+
+    /// Takes a transaction from the peers. The returned function lets its block arrive.
+    pub(crate) fn delay(&self, tx_id: &str) -> impl FnOnce() {
+        let entry = self.peer.transactions.lock().unwrap().remove_entry(tx_id);
+        || {
+            self.peer.transactions.lock().unwrap().extend(entry);
+            self.peer.height.send_modify(|it| *it += 1);
+        }
     }
 
     /// The newest block is of this time.

@@ -65,6 +65,9 @@ pub(in crate::commands) async fn revoke(
     what: Revoked,
 ) -> Outcome<()> {
     let patient = Patient { me, ward, is_home_down: false };
+    if ward.is_none() {
+        me.person.connect_for(me.own_id()).await;
+    }
     match what.from {
         Some(name) => match (me.id_of(&name), me.msp_of(&name)) {
             (Err(_), Ok(insurer)) => patient.revoke_payment(&name, &insurer).await,

@@ -63,12 +63,12 @@ pub(super) async fn title(
 
 pub(super) async fn list(caller: &Caller, purpose: &Purposeful, output: Output) -> Outcome<()> {
     let session = caller.open()?;
-    let places = Places::for_reading(caller, &session, output).await?;
+    let places = Places::for_reading(caller, &session, output).await?.without_delivery();
     let purpose = purpose.purpose(caller.role(&session)?)?;
     let (mut records, mut cards) = (Vec::new(), BTreeMap::new());
     let (all, complete) = places.openable_in_each(purpose).await?;
     for (person, openable) in all {
-        match person.cards(&openable, purpose).await {
+        match person.cards_of_list(&openable, purpose).await {
             Ok(found) => cards.extend(found),
             Err(error) => output.note(&format!("titles are missing: {}", from_sdk(&error).cause())),
         }

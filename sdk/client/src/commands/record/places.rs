@@ -21,6 +21,8 @@ pub(super) struct Places {
     /// The caller on the channel, then in each circle.
     persons: Vec<Person>,
     role: Option<Role>,
+    /// Whether reading a list also delivers missing keys.
+    delivers_keys: bool,
     /// The records of the circles, with their place among the persons.
     in_circles: OnceCell<BTreeMap<Id, usize>>,
 }
@@ -33,7 +35,12 @@ impl Places {
     async fn new(caller: &Caller, session: &Session, warn: Option<Output>) -> Outcome<Self> {
         let places = caller.places(session, warn).await?.items;
         let persons = places.into_iter().map(|(_, person)| person).collect();
-        Ok(Self { persons, role: caller.role(session)?, in_circles: OnceCell::new() })
+        Ok(Self {
+            persons,
+            role: caller.role(session)?,
+            delivers_keys: true,
+            in_circles: OnceCell::new(),
+        })
     }
 
     /// Like [`Places::of`], but a circle with a damaged ledger does not keep the chart from being read.
@@ -55,6 +62,11 @@ impl Places {
         let found =
             Box::pin(places.claimed_or_erased(records)).await.map_err(|error| from_sdk(&error))?;
         Ok(Self { in_circles: found.into(), ..places })
+    }
+
+    /// For a caller that goes on with [`Person::cards_of_list`], which delivers the keys.
+    pub(super) fn without_delivery(self) -> Self {
+        Self { delivers_keys: false, ..self }
     }
 
     /// The records that they may open: a patient's own, and those of others.
@@ -82,12 +94,24 @@ impl Places {
         person: &Person,
         purpose: Purpose,
     ) -> Outcome<(Vec<Record>, Outcome<()>)> {
-        let mut records = Vec::new();
-        if self.role == Some(Role::Patient) {
-            records.extend(person.my_records().await.map_err(|error| from_sdk(&error))?);
-        }
-        let (shared, answered) =
-            across(person, async |it| it.records_for_me(purpose).await).await?;
+        let own = async {
+            if self.role != Some(Role::Patient) {
+                return Ok(Vec::new());
+            }
+            person.connect_for(person.id()).await;
+            let own = if self.delivers_keys {
+                person.my_records().await
+            } else {
+                person.own_chart().await
+            };
+            own.map_err(|error| from_sdk(&error))
+        };
+        let shared = across(person, async |it| match self.delivers_keys {
+            true => it.records_for_me(purpose).await,
+            false => it.readable(purpose).await,
+        });
+        let (own, shared) = futures::join!(own, shared);
+        let (mut records, (shared, answered)) = (own?, shared?);
         records.extend(shared);
         Ok((records, answered))
     }

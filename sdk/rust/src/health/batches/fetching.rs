@@ -51,8 +51,8 @@ impl Person {
     }
 
     async fn released_by(&self, keeper: &MspId, tx_id: &str) -> Result<Released, Error> {
-        self.known_at(keeper, tx_id).await?;
-        let released = self.vault(keeper)?.release_each(tx_id, self.kid().as_str()).await?;
+        let released =
+            self.vault(keeper)?.after(tx_id).release_each(tx_id, self.kid().as_str()).await?;
         Ok(released.into_iter().map(|it| (it.record_id, it.wrap)).collect())
     }
 
