@@ -62,7 +62,7 @@ fn fill(context: &mut Context<'_>, id: &Id, keepers: &mut Vec<MspId>) -> Result<
 }
 
 /// `Endangered(leaving, after)`: a page can be empty although more follow. Records that are already lost do not count.
-pub(super) fn endangered(
+pub(crate) fn endangered(
     context: &mut Context<'_>,
     leaving: Vec<MspId>,
     after: String,

@@ -212,7 +212,7 @@ fn moving(contract: Contract) -> Contract {
                 "Endangered",
                 "lists the hospitals whose patients would lose records on the main channel if these organisations left",
                 &["leaving", "after"],
-                super::keepers::endangered,
+                crate::keepers::endangered,
             )
             .roles(ADMIN)
             .errors(&[codes::VALUE]),
