@@ -5,11 +5,13 @@ mod folders;
 mod incarnation;
 mod places;
 mod records;
+mod restore;
 
+use std::ops::Range;
 use std::path::Path;
 
 use bytes::Bytes;
-use carecord_blocks::record_log::Options;
+use carecord_blocks::record_log::{Checkpoints, Options, Positions};
 use carecord_blocks::storage::{Disk, Storage};
 use carecord_blocks::{Record as Stored, RecordLog, RecordReader};
 use carecord_consensus::{LogEntry, LogReadError, LogReader, Record, Replay, Restored};
@@ -25,7 +27,8 @@ pub use folders::INCARNATION;
 pub(crate) use folders::{Folder, Folders, delete};
 pub(crate) use incarnation::Incarnation;
 use places::Places;
-use records::{GENESIS, entry, record, stored};
+use records::{GENESIS, entry, stored};
+use restore::Resumed;
 
 /// Keeps an orderer's log from being opened as a peer's.
 pub(crate) const LABEL: [u8; 4] = *b"ORDR";
@@ -34,19 +37,23 @@ pub(crate) const LABEL: [u8; 4] = *b"ORDR";
 #[derive(Debug)]
 pub(crate) struct Log {
     reader: RecordReader,
+    blocks: Arc<Positions>,
     places: Arc<RwLock<Places>>,
 }
 
 /// The writable side; belongs to the writer's thread.
 pub(crate) struct Appender {
     log: RecordLog,
+    checkpoints: Checkpoints,
+    /// Follows the records that are written, for the next checkpoint.
+    replay: Option<Box<Replay>>,
     places: Arc<RwLock<Places>>,
 }
 
 /// Raft's own way into the log.
 pub(crate) struct Entries(pub(crate) Arc<Log>);
 
-/// A channel's log, opened and read through once.
+/// A channel's log, opened and read from its newest checkpoint on.
 pub(crate) struct Opened {
     pub(crate) log: Arc<Log>,
     pub(crate) appender: Appender,
@@ -56,20 +63,21 @@ pub(crate) struct Opened {
 
 /// Begins a channel's log with its genesis block.
 fn begin(path: &Path, genesis: &Block) -> Result<(), Error> {
-    let mut log = open_log(path)?;
+    let (mut log, _) = open_log(path)?;
     log.append(GENESIS, 0, 0, &genesis.encode_to_vec())?;
     Ok(log.sync()?)
 }
 
 /// Opens a channel's log and restores from it.
 pub(crate) fn open(path: &Path) -> Result<Opened, Error> {
-    open_on(open_log(path)?)
+    let (log, checkpoints) = open_log(path)?;
+    open_on(log, checkpoints)
 }
 
-fn open_log(path: &Path) -> Result<RecordLog, Error> {
+fn open_log(path: &Path) -> Result<(RecordLog, Checkpoints), Error> {
     let disk: Arc<dyn Storage> = Disk::open(path)
         .map_err(|source| Error::Disk { what: path.display().to_string(), source })?;
-    Ok(RecordLog::open(disk, Options::new(LABEL))?)
+    Ok(Checkpoints::open(disk, Options::new(LABEL))?)
 }
 
 /// Reads a log again whose writable end comes back from a role that ended. The next role takes what it reads for durable.
@@ -77,39 +85,27 @@ pub(crate) async fn reread(mut appender: Appender) -> Result<(Appender, Option<R
     let read = move || {
         appender.sync()?;
         // Where things lie is known already, and readers rely on it.
-        let restored = restore(&appender.log, |_| Ok(()))?;
-        Ok((appender, restored))
+        let resumed = appender.checkpoints.latest().and_then(|it| Resumed::at(it, &appender.log));
+        let replay = resumed.unwrap_or_default().read_on(&appender.log, |_, _| Ok(()))?.replay;
+        Ok((appender, replay.map(Replay::finish)))
     };
     let failed =
         |error| Error::Disk { what: "log".to_owned(), source: std::io::Error::other(error) };
     tokio::task::spawn_blocking(read).await.map_err(failed)?
 }
 
-pub(crate) fn open_on(log: RecordLog) -> Result<Opened, Error> {
-    let places = Arc::new(RwLock::new(Places::default()));
-    let restored = restore(&log, |stored| places.write().note(stored))?;
-    let log_reader = Log { reader: log.reader(), places: Arc::clone(&places) };
-    Ok(Opened { log: Arc::new(log_reader), appender: Appender { log, places }, restored })
-}
-
-fn restore(
-    log: &RecordLog,
-    mut note: impl FnMut(&Stored) -> Result<(), Error>,
-) -> Result<Option<Restored>, Error> {
-    let mut replay = None;
-    for stored in log.scan(0).records() {
-        let stored = stored?;
-        if stored.kind == GENESIS {
-            let genesis = Block::decode(stored.bytes.clone())?;
-            let consenters = crate::consenters(&carecord_channel::Bundle::from_block(&genesis)?)?;
-            replay = Some(Replay::new(&genesis, consenters.len())?);
-        } else {
-            let replay = replay.as_mut().ok_or(Error::NoGenesis)?;
-            replay.push(record(&stored)?)?;
-        }
-        note(&stored)?;
-    }
-    Ok(replay.map(Replay::finish))
+pub(crate) fn open_on(log: RecordLog, checkpoints: Checkpoints) -> Result<Opened, Error> {
+    let resumed = checkpoints.latest().and_then(|it| Resumed::at(it, &log));
+    let (resumed, checkpoints) = resumed.map(|it| (it, checkpoints)).unwrap_or_default();
+    let blocks = Arc::clone(checkpoints.positions());
+    let Resumed { places, replay, .. } =
+        resumed.read_on(&log, |places, stored| places.note(stored, (&log, &blocks)))?;
+    let places = Arc::new(RwLock::new(places));
+    Ok(Opened {
+        log: Arc::new(Log { reader: log.reader(), blocks, places: Arc::clone(&places) }),
+        restored: replay.clone().map(Replay::finish),
+        appender: Appender { log, checkpoints, replay: replay.map(Box::new), places },
+    })
 }
 
 // === impl Appender ===
@@ -139,14 +135,24 @@ impl Appender {
 
     /// Every record is written here. One that would replace a committed or fetched block is refused, whoever asks.
     fn write(&mut self, (kind, index, term, bytes): (u8, u64, u64, Bytes)) -> Result<(), Error> {
-        self.places.read().check(kind, &bytes)?;
+        let blocks = self.checkpoints.positions();
+        self.places.read().check(kind, &bytes, (&self.log, blocks))?;
         let position = self.log.append(kind, index, term, &bytes)?;
-        let next = self.log.end();
-        self.places.write().note(&Stored { position, next, kind, index, term, bytes })
+        let stored = Stored { position, next: self.log.end(), kind, index, term, bytes };
+        self.replay = restore::follow(self.replay.take(), &stored);
+        self.places.write().note(&stored, (&self.log, blocks))
     }
 
     pub(crate) fn sync(&mut self) -> Result<(), Error> {
-        Ok(self.log.sync()?)
+        self.log.sync()?;
+        self.checkpoint();
+        Ok(())
+    }
+
+    /// Saves a checkpoint if one is due.
+    pub(crate) fn checkpoint(&mut self) {
+        let Self { log, checkpoints, replay: Some(replay), places } = self else { return };
+        checkpoints.save_if_due(log, |blocks| restore::summary(replay, &places.read(), blocks));
     }
 }
 
@@ -155,7 +161,7 @@ impl Appender {
 impl Log {
     /// A block's bytes; `None` above what is known. Whether it may be delivered is the height's question.
     pub(crate) fn block(&self, number: u64) -> Result<Option<Bytes>, Error> {
-        let place = usize::try_from(number).ok().and_then(|n| self.places.read().block(n));
+        let place = self.blocks.get(number)?;
         place.map(|position| Ok(self.reader.read(position)?.bytes)).transpose()
     }
 
@@ -178,25 +184,34 @@ impl Log {
 
 impl LogReader for Entries {
     fn entries(&self, low: u64, high: u64, bytes: u64) -> Result<Vec<LogEntry>, LogReadError> {
-        let mut entries = Vec::new();
-        let mut left = bytes;
-        for index in low..high {
-            let Some(position) = self.0.places.read().entry(index) else {
-                return Err(LogReadError(format!("entry {index} is not in the log")));
-            };
-            let stored = self.0.reader.read(position).map_err(|e| LogReadError(e.to_string()))?;
-            let Some(entry) = entry(&stored) else {
-                return Err(LogReadError(format!("record {position} is not an entry")));
-            };
-            let size = entry.body.len() as u64;
-            if size > left && !entries.is_empty() {
-                break;
-            }
-            left = left.saturating_sub(size);
-            entries.push(entry);
-        }
-        Ok(entries)
+        read_entries(&self.0.reader, |index| self.0.places.read().entry(index), low..high, bytes)
     }
+}
+
+fn read_entries(
+    reader: &RecordReader,
+    position_of: impl Fn(u64) -> Option<u64>,
+    indexes: Range<u64>,
+    bytes: u64,
+) -> Result<Vec<LogEntry>, LogReadError> {
+    let mut entries = Vec::new();
+    let mut left = bytes;
+    for index in indexes {
+        let Some(position) = position_of(index) else {
+            return Err(LogReadError(format!("entry {index} is not in the log")));
+        };
+        let stored = reader.read(position).map_err(|e| LogReadError(e.to_string()))?;
+        let Some(entry) = entry(&stored) else {
+            return Err(LogReadError(format!("record {position} is not an entry")));
+        };
+        let size = entry.body.len() as u64;
+        if size > left && !entries.is_empty() {
+            break;
+        }
+        left = left.saturating_sub(size);
+        entries.push(entry);
+    }
+    Ok(entries)
 }
 
 #[cfg(test)]
@@ -216,9 +231,8 @@ mod tests {
     fn appender() -> (Appender, Arc<Log>) {
         let storage: Arc<dyn Storage> = Arc::new(Simulated::default());
         let log = RecordLog::open(storage, Options::new(LABEL)).unwrap();
-        let places = Arc::new(RwLock::new(Places::default()));
-        let reader = Log { reader: log.reader(), places: Arc::clone(&places) };
-        (Appender { log, places }, Arc::new(reader))
+        let opened = open_on(log, Checkpoints::default()).unwrap();
+        (opened.appender, opened.log)
     }
 
     fn entry_of(index: u64, term: u64, bytes: Bytes) -> Record {
@@ -246,7 +260,9 @@ mod tests {
     fn reopened(appender: Appender) -> Appender {
         let mut places = Places::default();
         for stored in appender.log.scan(0).records() {
-            places.note(&stored.unwrap()).unwrap();
+            places
+                .note(&stored.unwrap(), (&appender.log, appender.checkpoints.positions()))
+                .unwrap();
         }
         *appender.places.write() = places;
         appender

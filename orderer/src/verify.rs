@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use carecord_blocks::RecordLog;
-use carecord_blocks::record_log::{Check, Options};
+use carecord_blocks::record_log::{Check, Checkpoints, Options};
 use carecord_blocks::storage::{Disk, Storage};
 use carecord_consensus::Restored;
 use carecord_proto::block;
@@ -26,13 +26,13 @@ pub struct LogReport {
     pub transactions: u64,
 }
 
-/// Reads every record as a start would, and every block's place in the chain of hashes.
+/// Reads every record as a start without a checkpoint would, and every block's place in the chain of hashes.
 pub fn verify_log(path: &Path, check: Check) -> Result<LogReport, Error> {
     let disk: Arc<dyn Storage> = Disk::open(path)
         .map_err(|source| Error::Disk { what: path.display().to_string(), source })?;
     let log = RecordLog::open(disk, Options { check, ..Options::new(LABEL) })?;
     let records = log.scan(0).count() as u64;
-    let opened = open_on(log)?;
+    let opened = open_on(log, Checkpoints::default())?;
     let known = opened.restored.as_ref().map_or(0, Restored::stored);
     let mut report = LogReport { records, height: 0, transactions: 0 };
     let mut previous = Bytes::new();

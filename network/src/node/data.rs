@@ -53,6 +53,11 @@ pub(crate) fn is_database(directory: &Path) -> bool {
     directory.join("CURRENT").is_file()
 }
 
+/// Reads what the node reads of this block log at its start.
+pub(super) fn check_log(node: &NodeEntry, log: &Path) -> Result<(), carecord_blocks::Error> {
+    record_log::check(log, if node.role == "peer" { Check::Heads } else { Check::Everything })
+}
+
 /// Reads the logs that the node reads at its start, and fails if one is damaged or out of reach. The node may be running.
 pub(crate) fn check(node: &NodeEntry) -> Outcome<()> {
     let refuse = |error: &dyn std::fmt::Display| {
@@ -63,9 +68,8 @@ pub(crate) fn check(node: &NodeEntry) -> Outcome<()> {
     let config = NodeConfig::load(&node.config_file)?;
     let parent = channels_dir(node, &config.data_dir);
     let logs = if parent.exists() { block_logs(node, &parent)? } else { Vec::new() };
-    let depth = if node.role == "peer" { Check::Heads } else { Check::Everything };
     for (_, log) in logs {
-        record_log::check(&log, depth).map_err(|error| refuse(&error))?;
+        check_log(node, &log).map_err(|error| refuse(&error))?;
     }
     // A peer refills a lost database from the other members. A CA has no such source.
     if let Some(ca) = config.cas.iter().find(|it| !is_database(&it.data_dir)) {

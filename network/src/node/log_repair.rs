@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use carecord_blocks::record_log::Damage;
+use carecord_blocks::record_log::{Damage, remove_checkpoints};
 use carecord_blocks::verify::{BlockVerifier, check_structure};
 use carecord_channel::Bundle;
 use carecord_proto::common::Block;
@@ -57,13 +57,14 @@ pub(super) fn cut_raft_log(
 }
 
 /// A running orderer still orders with a damaged old block. It gives up its vote only when it can get it back at once.
-pub(super) fn require_all_orderers(host: &NetworkDir, channel: &str) -> Outcome<()> {
+pub(super) fn prepare_cut(host: &NetworkDir, channel: &str, log: &Path) -> Outcome<()> {
     let (entry, serving) = serving(host, channel)?;
     let orderers = serving.iter().filter(|it| it.role == "orderer" && !it.is_here()).count();
     if orderers == 0 || orderers + 1 < entry.orderers.len() {
         return Err(waiting("another orderer of the channel is down, or there is none"));
     }
-    Ok(())
+    // The next start then reads the whole log, and cuts it at the damage.
+    remove_checkpoints(log).map_err(|error| Failure::node(channel, &error))
 }
 
 fn serving(host: &NetworkDir, channel: &str) -> Outcome<(ChannelEntry, Vec<NodeEntry>)> {

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use carecord_blocks::record_log::{self, Check, Damage, ReadBack};
+use carecord_blocks::record_log::{self, Damage, ReadBack};
 use carecord_monitoring::Registry;
 use carecord_monitoring::metrics::LogDamageMetrics;
 
@@ -105,7 +105,7 @@ impl Logs {
 
     fn before_start(&mut self) {
         for (channel, log) in self.all() {
-            if self.kind == Kind::Orderer || record_log::check(&log, Check::Heads).is_err() {
+            if data::check_log(&self.node, &log).is_err() {
                 self.read(&channel, &log, (0, u64::MAX), false);
             }
         }
@@ -176,7 +176,7 @@ impl Logs {
         let repaired = match (self.kind, is_open) {
             (Kind::Peer, _) => log_repair::mend_blocks(host, channel, damage),
             (_, false) => log_repair::cut_raft_log(host, channel, log, damage),
-            (_, true) => match log_repair::require_all_orderers(host, channel) {
+            (_, true) => match log_repair::prepare_cut(host, channel, log) {
                 Ok(()) => {
                     run::restart();
                     return false;

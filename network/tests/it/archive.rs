@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use carecord_blocks::RecordLog;
-use carecord_blocks::record_log::Options;
+use carecord_blocks::record_log::{Options, remove_checkpoints};
 use carecord_blocks::storage::Disk;
 
 use crate::support::Running;
@@ -31,8 +31,9 @@ fn archived_blocks_are_served_and_verified_and_block_a_rollback() {
     let before = nodes.map(chain);
     network.run("network down");
     let dir = Path::new(network.dir());
-    split(&dir.join("nodes/hospital-a/data/ledgers/care/blocks"), *b"BLKS");
-    split(&dir.join("nodes/orderer1/data/care"), *b"ORDR");
+    let logs = ["nodes/hospital-a/data/ledgers/care/blocks", "nodes/orderer1/data/care"].map(|it| dir.join(it));
+    split(&logs[0], *b"BLKS");
+    split(&logs[1], *b"ORDR");
     network.attempt("ledger archive --node orderer1 --to cold").unwrap_err();
     fs::create_dir(network.path("cold")).unwrap();
     for node in nodes {
@@ -42,7 +43,9 @@ fn archived_blocks_are_served_and_verified_and_block_a_rollback() {
     }
     network.run("network up --detach");
     fs::rename(network.path("cold"), network.path("unmounted")).unwrap();
-    for node in nodes {
+    for (node, log) in nodes.iter().zip(&logs) {
+        network.run(&format!("node restart {node}"));
+        remove_checkpoints(log).unwrap();
         let said = network.attempt(&format!("node restart {node}")).unwrap_err();
         assert!(said.contains("could not start again") && said.contains("archived"), "{said}");
     }

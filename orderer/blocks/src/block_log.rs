@@ -1,26 +1,23 @@
 //! The block log: a record log in which record n is block n, with its final bytes.
 //!
 //! Place in the flow: a peer appends a block with the validation flags and commit hash it has computed, syncs, and only
-//! then changes its state. In memory stays one position for every sixteenth block; the others are found by stepping
-//! over record heads.
+//! then changes its state.
 
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use bytes::Bytes;
 use carecord_proto::common::Block;
 use carecord_proto::{block, decode};
-use parking_lot::RwLock;
 use prost::Message;
 
 use crate::Error;
-use crate::record_log::{Head, Options, RecordLog, RecordReader};
+use crate::record_log::{Check, Checkpoints, Options, Positions, RecordLog, RecordReader, Summary};
 use crate::storage::{Disk, Storage};
 
 /// The record kind of a block in a block log.
 pub const KIND_BLOCK: u8 = 1;
-/// How many blocks share one position in memory.
-const STRIDE: u64 = 16;
 /// What keeps a block log from being opened as another log.
 pub const LABEL: [u8; 4] = *b"BLKS";
 
@@ -28,31 +25,39 @@ pub const LABEL: [u8; 4] = *b"BLKS";
 #[derive(Debug)]
 pub struct BlockLog {
     log: RecordLog,
-    index: Arc<RwLock<Index>>,
+    checkpoints: Checkpoints,
+    /// The number of the block at the first position.
+    first: Arc<AtomicU64>,
     next: Option<u64>,
+    /// The positions of the blocks that readers must not see yet.
     pending: Vec<u64>,
-}
-
-/// Which blocks are durable, and where every sixteenth of them lies.
-#[derive(Debug, Default)]
-struct Index {
-    first: u64,
-    count: u64,
-    positions: Vec<u64>,
 }
 
 // === impl BlockLog ===
 
 impl BlockLog {
-    /// Opens the blocks in a storage, or begins with none.
+    /// Opens the blocks in a storage, or begins with none. [`Check::Everything`] ignores the checkpoints.
     pub fn open(storage: Arc<dyn Storage>, options: Options) -> Result<Self, Error> {
-        let log = RecordLog::open(storage, options)?;
-        let mut index = Index::default();
-        for head in log.scan(0) {
-            index.add(&head?)?;
+        let (log, checkpoints) = match options.check {
+            Check::Heads => Checkpoints::open(storage, options)?,
+            Check::Everything => (RecordLog::open(storage, options)?, Checkpoints::default()),
+        };
+        let positions = checkpoints.positions();
+        let first = positions.get(0)?.map(|it| log.read(it)).transpose()?.map(|it| it.index);
+        let next = first.map(|it| it.saturating_add(positions.count()));
+        let heads = log.scan(checkpoints.latest().map_or(0, |it| it.end));
+        let first = Arc::new(first.unwrap_or(0).into());
+        let mut blocks = Self { log, checkpoints, first, next, pending: Vec::new() };
+        for head in heads {
+            let head = head?;
+            blocks.next = Some(blocks.height_with(head.index)?);
+            blocks.pending.push(head.position);
         }
-        let next = (index.count > 0).then(|| index.first + index.count);
-        Ok(Self { log, index: Arc::new(RwLock::new(index)), next, pending: Vec::new() })
+        blocks.publish()?;
+        if options.check == Check::Heads {
+            blocks.checkpoint();
+        }
+        Ok(blocks)
     }
 
     /// Opens the blocks in a directory.
@@ -66,11 +71,7 @@ impl BlockLog {
     /// Appends a block in its final bytes, not durable before [`Self::sync`]. The first block of an empty log may have
     /// any number.
     pub fn append(&mut self, number: u64, bytes: &[u8]) -> Result<(), Error> {
-        let expected = self.next.unwrap_or(number);
-        if number != expected {
-            return Err(Error::OutOfOrder { expected, found: number });
-        }
-        let next = height_after(number)?;
+        let next = self.height_with(number)?;
         let position = self.log.append(KIND_BLOCK, number, 0, bytes)?;
         self.pending.push(position);
         self.next = Some(next);
@@ -85,14 +86,39 @@ impl BlockLog {
     /// Makes everything appended durable, and shows it to readers.
     pub fn sync(&mut self) -> Result<(), Error> {
         self.log.sync()?;
-        let mut index = self.index.write();
-        if index.count == 0 {
-            index.first = self.height() - self.pending.len() as u64;
-        }
-        for position in self.pending.drain(..) {
-            index.push(position);
-        }
+        self.publish()?;
+        self.checkpoint();
         Ok(())
+    }
+
+    /// The height after this block, which must be the next one.
+    fn height_with(&self, number: u64) -> Result<u64, Error> {
+        match self.next.unwrap_or(number) {
+            expected if expected == number => height_after(number),
+            expected => Err(Error::OutOfOrder { expected, found: number }),
+        }
+    }
+
+    fn publish(&mut self) -> Result<(), Error> {
+        let positions = self.checkpoints.positions();
+        if positions.count() == 0 {
+            self.first.store(self.height() - self.pending.len() as u64, Ordering::Release);
+        }
+        let pending = std::mem::take(&mut self.pending);
+        pending.into_iter().try_for_each(|it| positions.set(positions.count(), it))
+    }
+
+    /// A peer's start reads its first and its last block.
+    fn checkpoint(&mut self) {
+        self.checkpoints.save_if_due(&self.log, |positions| {
+            let final_count = positions.count();
+            let ends = [positions.get(0)?, positions.get(final_count.saturating_sub(1))?];
+            Ok(Summary {
+                final_count,
+                needed: ends.into_iter().flatten().collect(),
+                state: Bytes::new(),
+            })
+        });
     }
 
     /// Takes the blocks from `number` on away for good; see [`RecordLog::cut`].
@@ -101,11 +127,8 @@ impl BlockLog {
         let reader = self.reader();
         let Some(position) = reader.position(number)? else { return Ok(()) };
         self.log.cut(position)?;
-        let mut index = self.index.write();
-        index.count = number - index.first;
-        let kept = usize::try_from(index.count.div_ceil(STRIDE)).unwrap_or(usize::MAX);
-        index.positions.truncate(kept);
-        self.next = (index.count > 0).then_some(number);
+        self.checkpoints.after_cut(number - reader.first());
+        self.next = (number > reader.first()).then_some(number);
         Ok(())
     }
 
@@ -126,7 +149,11 @@ impl BlockLog {
 
     /// A reader for other threads.
     pub fn reader(&self) -> BlockReader {
-        BlockReader { records: self.log.reader(), index: Arc::clone(&self.index) }
+        BlockReader {
+            records: self.log.reader(),
+            first: Arc::clone(&self.first),
+            positions: Arc::clone(self.checkpoints.positions()),
+        }
     }
 
     /// The bytes of a durable block; `None` if there is none of that number.
@@ -135,42 +162,12 @@ impl BlockLog {
     }
 }
 
-// === impl Index ===
-
-impl Index {
-    fn add(&mut self, head: &Head) -> Result<(), Error> {
-        if self.count == 0 {
-            self.first = head.index;
-        }
-        let expected = self.first + self.count;
-        if head.index != expected {
-            return Err(Error::OutOfOrder { expected, found: head.index });
-        }
-        height_after(head.index)?;
-        self.push(head.position);
-        Ok(())
-    }
-
-    fn push(&mut self, position: u64) {
-        if self.count.is_multiple_of(STRIDE) {
-            self.positions.push(position);
-        }
-        self.count += 1;
-    }
-
-    /// The nearest known position at or before a block, and how many records to step over.
-    fn locate(&self, number: u64) -> Option<(u64, u64)> {
-        let place = number.checked_sub(self.first).filter(|place| *place < self.count)?;
-        let position = self.positions.get(usize::try_from(place / STRIDE).ok()?)?;
-        Some((*position, place % STRIDE))
-    }
-}
-
 /// Reads durable blocks from any thread; cheap to clone.
 #[derive(Debug, Clone)]
 pub struct BlockReader {
     records: RecordReader,
-    index: Arc<RwLock<Index>>,
+    first: Arc<AtomicU64>,
+    positions: Arc<Positions>,
 }
 
 // === impl BlockReader ===
@@ -178,13 +175,13 @@ pub struct BlockReader {
 impl BlockReader {
     /// One more than the number of the last durable block.
     pub fn height(&self) -> u64 {
-        let index = self.index.read();
-        if index.count == 0 { 0 } else { index.first + index.count }
+        let count = self.positions.count();
+        if count == 0 { 0 } else { self.first() + count }
     }
 
     /// The number of the first block in the log: 0 unless it was begun from a snapshot.
     pub fn first(&self) -> u64 {
-        self.index.read().first
+        self.first.load(Ordering::Acquire)
     }
 
     /// A block's bytes; `None` if there is none of that number.
@@ -205,12 +202,9 @@ impl BlockReader {
     }
 
     fn position(&self, number: u64) -> Result<Option<u64>, Error> {
-        let Some((mut position, steps)) = self.index.read().locate(number) else { return Ok(None) };
-        for _ in 0..steps {
-            let head = self.records.head(position)?.ok_or(Error::NoRecord(position))?;
-            position = head.next;
-        }
-        Ok(Some(position))
+        // `first` is set before the height rises, so it must be read after the height.
+        let ordinal = (number < self.height()).then(|| number.checked_sub(self.first())).flatten();
+        ordinal.map_or(Ok(None), |it| self.positions.get(it))
     }
 }
 

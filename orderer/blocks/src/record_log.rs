@@ -11,6 +11,8 @@
 //! No byte is ever overwritten, except by [`Damage::mend`]. Readers on other threads ([`RecordReader`]) see what is synced, and nothing else.
 
 mod archive;
+mod checkpoint_file;
+mod checkpoints;
 mod compression;
 mod copy;
 mod damage;
@@ -18,6 +20,7 @@ mod format;
 mod inspect;
 mod mend;
 mod open;
+mod positions;
 mod read;
 mod settle;
 
@@ -33,9 +36,12 @@ use format::{HEAD, MARK_SLOT, RecordHead};
 use read::{Segment, Shared};
 
 pub use archive::{Moved, archive, unarchive};
+pub use checkpoint_file::remove_checkpoints;
+pub use checkpoints::{Checkpoint, Checkpoints, Summary};
 pub use copy::{Copied, check, copy, is_log};
 pub use damage::{Damage, ReadBack, read_back};
 pub use inspect::{read_expanded, scan_segment};
+pub use positions::Positions;
 pub use read::{Head, RecordReader, Scan};
 
 /// The largest body of a record: above any block that fits a message, with room for its metadata.
@@ -108,9 +114,9 @@ pub struct RecordLog {
 // === impl RecordLog ===
 
 impl RecordLog {
-    /// Opens a log, or begins one where there is none.
+    /// Opens a log, or begins one where there is none. [`Checkpoints::open`] reads less of it.
     pub fn open(storage: Arc<dyn Storage>, options: Options) -> Result<Self, Error> {
-        open::open(storage, options)
+        open::open(storage, options, 0)
     }
 
     /// Appends a record, not durable before [`Self::sync`]; gives its position.
@@ -169,6 +175,8 @@ impl RecordLog {
         }
         self.check_cut(position)?;
         self.sync()?;
+        checkpoint_file::remove_all(&*self.storage)?;
+        self.shared.set_copies(Vec::new());
         self.mark_until(position)?;
         let marked = self.mark.sync();
         self.stop_on_error(format::MARK_NAME, marked)?;

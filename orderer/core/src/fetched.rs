@@ -10,16 +10,16 @@ use bytes::Bytes;
 use crate::chain::{self, ChainError, Tip};
 
 /// The fetched blocks above the committed tip.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Fetched {
-    newest: Option<Tip>,
+    pub(crate) newest: Option<Tip>,
     /// One for each block, oldest first. The last one is of `newest`.
-    fingerprints: VecDeque<Fingerprint>,
+    pub(crate) fingerprints: VecDeque<Fingerprint>,
 }
 
 /// The first bytes of a header hash: enough to tell two chains apart, and small enough for millions of blocks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Fingerprint([u8; 8]);
+pub struct Fingerprint(pub(crate) [u8; 8]);
 
 impl Fingerprint {
     /// Of a block's header hash.

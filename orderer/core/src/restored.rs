@@ -4,6 +4,8 @@
 //! the [`Restored`] to [`ChannelCore::new`](crate::ChannelCore::new). Only the entries that are not known to be
 //! committed are kept in memory.
 
+mod saved;
+
 use std::collections::VecDeque;
 
 use bytes::Bytes;
@@ -18,6 +20,9 @@ use crate::record::{EntryBody, HardState, LogEntry, Record, SnapshotPoint};
 /// The term of the point at which a log adopts a fetched chain. Blocks do not name their term, so all consenters use the
 /// lowest one, and their logs match at that point.
 const ADOPTED_TERM: u64 = 1;
+
+/// Gives the tip after the block at a Raft index.
+type Follow = fn(&Tip, &Block, u64) -> Result<Tip, ChainError>;
 
 /// Why the records of a log do not make sense together.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -73,13 +78,13 @@ impl From<ChainError> for ReplayError {
 }
 
 /// Takes the records of a log in the order in which they were appended.
-#[derive(Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Replay {
     state: Restored,
 }
 
 /// The state in which a node stopped.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Restored {
     pub(crate) hard_state: HardState,
     pub(crate) members: Members,
@@ -116,10 +121,20 @@ impl Replay {
         let state = &mut self.state;
         match record {
             Record::Entry(entry) => state.append(entry),
-            Record::HardState(hard_state) => state.set_hard_state(hard_state),
+            Record::HardState(hard_state) => state.set_hard_state(hard_state, Tip::follow_at),
             Record::Truncate { from } => state.truncate(from),
             Record::Fetched { block, .. } => state.fetched(&block),
             Record::Snapshot(point) => state.snapshot(point),
+        }
+    }
+
+    /// Takes a record that the running core has written. The core checks the data of each block that it commits, so this does not hash it again.
+    pub fn push_written(&mut self, record: Record) -> Result<(), ReplayError> {
+        match record {
+            Record::HardState(it) => {
+                self.state.set_hard_state(it, |tip, block, _| tip.follow_made(block))
+            }
+            other => self.push(other),
         }
     }
 
@@ -233,7 +248,7 @@ impl Restored {
         Ok(())
     }
 
-    fn set_hard_state(&mut self, hard_state: HardState) -> Result<(), ReplayError> {
+    fn set_hard_state(&mut self, hard_state: HardState, follow: Follow) -> Result<(), ReplayError> {
         let commit = hard_state.commit;
         if commit > self.last_index() || commit < self.hard_state.commit {
             return Err(ReplayError::Commit { commit, last: self.last_index() });
@@ -241,15 +256,15 @@ impl Restored {
         self.hard_state = hard_state;
         while self.tail.front().is_some_and(|entry| entry.index <= commit) {
             let Some(entry) = self.tail.pop_front() else { break };
-            self.apply(&entry)?;
+            self.apply(&entry, follow)?;
         }
         Ok(())
     }
 
-    fn apply(&mut self, entry: &LogEntry) -> Result<(), ReplayError> {
+    fn apply(&mut self, entry: &LogEntry, follow: Follow) -> Result<(), ReplayError> {
         match &entry.body {
             EntryBody::Block(bytes) => {
-                self.tip = self.tip.follow_at(&chain::decode(bytes)?, entry.index)?;
+                self.tip = follow(&self.tip, &chain::decode(bytes)?, entry.index)?;
                 self.fetched.check(self.tip.number, Fingerprint::of(&self.tip.hash))?;
                 self.fetched.committed(self.tip.number);
             }

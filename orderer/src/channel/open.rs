@@ -28,7 +28,8 @@ pub(crate) fn open(
     folder: &Folder,
     joined_now: bool,
 ) -> Result<(ChannelHandle, JoinHandle<()>), Error> {
-    let opened = storage::open(folder.path())?;
+    let mut opened = storage::open(folder.path())?;
+    opened.appender.checkpoint();
     let stored = opened.restored.as_ref().map_or(0, Restored::stored);
     let join_block = folder.join_block()?.filter(|block| block::number(block) >= stored);
     if join_block.is_none() {

@@ -3,8 +3,11 @@
 use std::collections::VecDeque;
 
 use bytes::Bytes;
-use carecord_blocks::Record as Stored;
+use carecord_blocks::record_log::Positions;
+use carecord_blocks::{Record as Stored, RecordLog};
+use carecord_consensus::limits::MAX_APPEND_LAG;
 use carecord_consensus::{Fingerprint, ReplayError};
+use prost::Message;
 
 use super::records::{BLOCK, CONF_CHANGE, EMPTY, FETCHED, GENESIS, HARD_STATE, SNAPSHOT, TRUNCATE};
 use crate::Error;
@@ -12,21 +15,54 @@ use crate::Error;
 /// The position of each block and entry. For an entry, and for a block that is not final, it is the record appended last.
 #[derive(Debug, Default)]
 pub(super) struct Places {
-    blocks: Vec<(u64, Fingerprint)>,
     /// How many blocks are final: committed or fetched.
-    final_blocks: usize,
+    final_blocks: u64,
     /// Raft index and block number of the entries that are not known to be committed.
-    uncommitted: VecDeque<(u64, usize)>,
-    entries: Vec<u64>,
+    uncommitted: VecDeque<(u64, u64)>,
+    /// Of the committed ones only the last [`MAX_APPEND_LAG`], because a follower that lacks more fetches blocks instead.
+    entries: VecDeque<u64>,
     /// The index before the first of `entries`.
     base: u64,
+    commit: u64,
+}
+
+/// The log, and the positions of its blocks by number.
+pub(super) type Blocks<'a> = (&'a RecordLog, &'a Positions);
+
+/// [`Places`] in a checkpoint.
+#[derive(Clone, PartialEq, Message)]
+struct Saved {
+    #[prost(uint64, tag = "1")]
+    final_blocks: u64,
+    #[prost(btree_map = "uint64, uint64", tag = "2")]
+    uncommitted: std::collections::BTreeMap<u64, u64>,
+    #[prost(uint64, repeated, tag = "3")]
+    entries: Vec<u64>,
+    #[prost(uint64, tag = "4")]
+    base: u64,
+    #[prost(uint64, tag = "5")]
+    commit: u64,
 }
 
 // === impl Places ===
 
 impl Places {
-    pub(super) fn block(&self, number: usize) -> Option<u64> {
-        self.blocks.get(number).map(|(position, _)| *position)
+    pub(super) fn save(&self) -> Bytes {
+        let Self { final_blocks, base, commit, ref uncommitted, ref entries } = *self;
+        let (uncommitted, entries) =
+            (uncommitted.iter().copied().collect(), entries.clone().into());
+        Saved { final_blocks, uncommitted, entries, base, commit }.encode_to_vec().into()
+    }
+
+    pub(super) fn resume(saved: &[u8]) -> Option<Self> {
+        let Saved { final_blocks, uncommitted, entries, base, commit } =
+            Saved::decode(saved).ok()?;
+        let (uncommitted, entries) = (uncommitted.into_iter().collect(), entries.into());
+        Some(Self { final_blocks, uncommitted, entries, base, commit })
+    }
+
+    pub(super) fn final_blocks(&self) -> u64 {
+        self.final_blocks
     }
 
     pub(super) fn entry(&self, index: u64) -> Option<u64> {
@@ -34,26 +70,30 @@ impl Places {
         self.entries.get(usize::try_from(offset).ok()?).copied()
     }
 
+    pub(super) fn uncommitted_entries(&self) -> impl Iterator<Item = u64> {
+        (self.commit + 1..).map_while(|index| self.entry(index))
+    }
+
     /// Fails if a record would replace a final block or leave a gap. Called before the record is written.
-    pub(super) fn check(&self, kind: u8, bytes: &Bytes) -> Result<(), Error> {
+    pub(super) fn check(&self, kind: u8, bytes: &Bytes, blocks: Blocks<'_>) -> Result<(), Error> {
         if ![GENESIS, FETCHED, BLOCK].contains(&kind) {
             return Ok(());
         }
-        let (number, fingerprint) = self.identify(bytes)?;
-        match self.final_block(number) {
-            Some(held) if held != fingerprint => Err(ReplayError::replaces(number as u64).into()),
+        let (number, fingerprint) = identify(bytes, blocks)?;
+        match self.final_block(number, blocks)? {
+            Some(held) if held != fingerprint => Err(ReplayError::replaces(number).into()),
             _ => Ok(()),
         }
     }
 
-    pub(super) fn note(&mut self, stored: &Stored) -> Result<(), Error> {
+    pub(super) fn note(&mut self, stored: &Stored, blocks: Blocks<'_>) -> Result<(), Error> {
         match stored.kind {
             GENESIS | FETCHED => {
-                let number = self.note_block(stored)?;
+                let number = self.note_block(stored, blocks)?;
                 self.final_blocks = self.final_blocks.max(number + 1);
             }
             BLOCK => {
-                let number = self.note_block(stored)?;
+                let number = self.note_block(stored, blocks)?;
                 self.note_entry(stored);
                 self.uncommitted.push_back((stored.index, number));
             }
@@ -63,7 +103,7 @@ impl Places {
             SNAPSHOT => {
                 self.entries.clear();
                 self.uncommitted.clear();
-                self.base = stored.index;
+                (self.base, self.commit) = (stored.index, stored.index);
             }
             _ => {}
         }
@@ -72,15 +112,19 @@ impl Places {
 
     fn note_entry(&mut self, stored: &Stored) {
         self.truncate(stored.index);
-        self.entries.push(stored.position);
+        self.entries.push_back(stored.position);
     }
 
     fn commit(&mut self, commit: u64) {
+        self.commit = commit;
         while let Some(&(index, number)) = self.uncommitted.front()
             && index <= commit
         {
             self.final_blocks = self.final_blocks.max(number + 1);
             self.uncommitted.pop_front();
+        }
+        while self.base + MAX_APPEND_LAG < commit && self.entries.pop_front().is_some() {
+            self.base += 1;
         }
     }
 
@@ -93,29 +137,34 @@ impl Places {
     }
 
     /// Returns the block's number.
-    fn note_block(&mut self, stored: &Stored) -> Result<usize, Error> {
-        let (number, fingerprint) = self.identify(&stored.bytes)?;
-        if self.final_block(number) == Some(fingerprint) {
+    fn note_block(&mut self, stored: &Stored, blocks: Blocks<'_>) -> Result<u64, Error> {
+        let (number, fingerprint) = identify(&stored.bytes, blocks)?;
+        if self.final_block(number, blocks)? == Some(fingerprint) {
             return Ok(number); // Raft brings a fetched block again; the first copy stays the one that is served
         }
         // Only a log of an earlier version has a record that replaces a final block. It is read as it was then.
         self.final_blocks = self.final_blocks.min(number);
-        match self.blocks.get_mut(number) {
-            Some(place) => *place = (stored.position, fingerprint),
-            None => self.blocks.push((stored.position, fingerprint)),
-        }
+        blocks.1.set(number, stored.position)?;
         Ok(number)
     }
 
-    fn final_block(&self, number: usize) -> Option<Fingerprint> {
-        let place = self.blocks.get(number).filter(|_| number < self.final_blocks);
-        place.map(|(_, fingerprint)| *fingerprint)
+    fn final_block(
+        &self,
+        number: u64,
+        (log, positions): Blocks<'_>,
+    ) -> Result<Option<Fingerprint>, Error> {
+        if number >= self.final_blocks {
+            return Ok(None);
+        }
+        let held = log.read(positions.get(number)?.ok_or(Error::NoBlock(number))?)?;
+        Ok(Some(Fingerprint::of_block(&held.bytes).ok_or(Error::NoHeader)?.1))
     }
+}
 
-    fn identify(&self, bytes: &Bytes) -> Result<(usize, Fingerprint), Error> {
-        let (number, fingerprint) = Fingerprint::of_block(bytes).ok_or(Error::NoHeader)?;
-        let next = self.blocks.len();
-        let number = usize::try_from(number).ok().filter(|number| *number <= next);
-        Ok((number.ok_or(Error::NoBlock(next as u64))?, fingerprint))
+fn identify(bytes: &Bytes, (_, positions): Blocks<'_>) -> Result<(u64, Fingerprint), Error> {
+    let (number, fingerprint) = Fingerprint::of_block(bytes).ok_or(Error::NoHeader)?;
+    match positions.count() {
+        next if number > next => Err(Error::NoBlock(next)),
+        _ => Ok((number, fingerprint)),
     }
 }

@@ -4,6 +4,7 @@
 
 mod broadcast;
 mod certificates;
+mod checkpoints;
 mod cluster;
 mod configs;
 mod consenters;

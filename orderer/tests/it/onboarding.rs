@@ -103,7 +103,7 @@ async fn join(cluster: &Cluster, index: usize, block: &[u8]) {
     assert_eq!(joined.status, 201, "{}", joined.text());
 }
 
-async fn update(cluster: &Cluster, index: usize) {
+pub(crate) async fn update(cluster: &Cluster, index: usize) {
     let update = edited(cluster, index, |root| {
         edit_raft(root, |raft| raft.options.as_mut().unwrap().max_inflight_blocks += 1);
     });

@@ -6,6 +6,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use super::Check;
+use super::checkpoint_file::Saved;
 use super::format::{self, BadHead, HEAD, MARK_LEN, MARK_NAME, MARK_SLOT, RecordHead};
 use crate::Error;
 use crate::storage::{StoredFile, open_read_only};
@@ -37,7 +38,7 @@ pub fn copy(from: &Path, to: &Path, label: Option<[u8; 4]>) -> Result<Copied, Er
         let target = to.join(format::segment_name(reading.base));
         let mut out = File::create_new(&target).map_err(io(&target))?;
         let mut write = |bytes: &[u8]| out.write_all(bytes).map_err(io(&target));
-        reading.records((label, Check::Everything), &mut write, copied)?;
+        reading.records((label, Check::Everything, 0), &mut write, copied)?;
         out.sync_all().map_err(io(&target))
     })?;
     write(&to.join(MARK_NAME), &mark_file(end))?;
@@ -50,11 +51,15 @@ pub(super) fn mark_file(synced: u64) -> Vec<u8> {
     [&[0; MARK_SLOT as usize][..], &format::mark(synced, 1)].concat()
 }
 
-/// Fails if the log in `folder` would not open with this `check`, or if an archived segment is out of reach.
+/// Fails if the log in `folder` would not open with this `check`, or if it has no checkpoint and its archive is out of reach.
 ///
 /// No lock is taken and nothing is changed, so the log may be in use.
 pub fn check(folder: &Path, check: Check) -> Result<(), Error> {
-    each_segment(folder, |reading, read| reading.records((None, check), &mut |_| Ok(()), read))?;
+    let newest = Saved::newest(&|name| open_read_only(&folder.join(name)));
+    let from = newest.map_or(0, |(_, it)| it.checked_from);
+    each_segment(folder, |reading, read| {
+        reading.records((None, check, from), &mut |_| Ok(()), read)
+    })?;
     Ok(())
 }
 
@@ -115,10 +120,10 @@ impl<'a> Segment<'a> {
         Ok(Self { path, file, size, base, end })
     }
 
-    /// Checks the synced records, and passes the bytes that it reads to `take`.
+    /// Checks the synced records from the position `from` on, and passes the bytes that it reads to `take`.
     fn records(
         &self,
-        (label, check): (Option<[u8; 4]>, Check),
+        (label, check, from): (Option<[u8; 4]>, Check, u64),
         take: &mut dyn FnMut(&[u8]) -> Result<(), Error>,
         totals: &mut Copied,
     ) -> Result<(), Error> {
@@ -127,7 +132,7 @@ impl<'a> Segment<'a> {
         }
         take(&self.checked_head(label)?)?;
         let reads_all = check == Check::Everything || self.base + self.size >= self.end;
-        let mut offset = HEAD as u64;
+        let mut offset = from.saturating_sub(self.base).max(HEAD as u64);
         while offset < self.synced_len() {
             let head = self.record_head(offset)?;
             take(&head.encode())?;

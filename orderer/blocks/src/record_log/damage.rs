@@ -99,6 +99,7 @@ impl Damage {
     ///
     /// After an interruption the same damage is found again, or is a torn tail.
     pub fn cut(&self) -> Result<(), Error> {
+        super::remove_checkpoints(&self.folder)?;
         let bases = segment_bases(&self.folder).map_err(io(&self.folder))?;
         let sync_folder =
             || File::open(&self.folder).and_then(|it| it.sync_all()).map_err(io(&self.folder));

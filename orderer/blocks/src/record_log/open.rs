@@ -9,7 +9,12 @@ use super::{Check, MAX_RECORD_BYTES, Options, RecordLog};
 use crate::Error;
 use crate::storage::{Storage, StoredFile};
 
-pub(super) fn open(storage: Arc<dyn Storage>, options: Options) -> Result<RecordLog, Error> {
+/// Records before the position `checked_from` are not read.
+pub(super) fn open(
+    storage: Arc<dyn Storage>,
+    options: Options,
+    checked_from: u64,
+) -> Result<RecordLog, Error> {
     let Mark { file: mark, synced, turn: mark_turn } = open_mark(&*storage)?;
     let mut segments = Vec::new();
     let mut end = 0;
@@ -18,7 +23,7 @@ pub(super) fn open(storage: Arc<dyn Storage>, options: Options) -> Result<Record
     for (i, base) in bases.iter().enumerate() {
         let opening = Opening { storage: &*storage, options, synced, last: i + 1 == bases.len() };
         let segment = opening.segment(*base, end)?;
-        (end, cut_bytes) = opening.check(&segment)?;
+        (end, cut_bytes) = opening.check(&segment, checked_from)?;
         segments.push(Arc::new(segment));
     }
     if let Some(position) = synced.filter(|position| end < *position) {
@@ -156,11 +161,11 @@ impl Opening<'_> {
     }
 
     /// Walks the records; gives the position after the last good one, and how many bytes were cut there.
-    fn check(&self, segment: &Segment) -> Result<(u64, u64), Error> {
+    fn check(&self, segment: &Segment, from: u64) -> Result<(u64, u64), Error> {
         let io = |source| Error::Io { file: segment.described.clone(), source };
         let size = segment.file.size().map_err(io)?;
         let bodies = self.last || self.options.check == Check::Everything;
-        let mut offset = HEAD as u64;
+        let mut offset = from.saturating_sub(segment.base).min(size).max(HEAD as u64);
         while offset < size {
             let Err(flaw) = check_record(segment, offset, size, bodies)? else {
                 offset = end_of(segment, offset)?;

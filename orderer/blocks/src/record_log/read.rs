@@ -35,6 +35,8 @@ pub(super) struct Shared {
     synced: AtomicU64,
     /// The dictionaries that were last used, by the position of their record.
     dictionaries: Mutex<VecDeque<(u64, Bytes)>>,
+    /// Old records of which the checkpoint has a copy.
+    copies: RwLock<Vec<Record>>,
 }
 
 // === impl Shared ===
@@ -43,7 +45,13 @@ impl Shared {
     /// `segments` is not empty.
     pub(super) fn new(segments: Vec<Arc<Segment>>, end: u64) -> Self {
         let (end, synced) = (AtomicU64::new(end), AtomicU64::new(end));
-        Self { segments: RwLock::new(segments), end, synced, dictionaries: Mutex::default() }
+        Self {
+            segments: RwLock::new(segments),
+            end,
+            synced,
+            dictionaries: Mutex::default(),
+            copies: RwLock::default(),
+        }
     }
 
     pub(super) fn last(&self) -> Arc<Segment> {
@@ -111,6 +119,9 @@ impl Shared {
     }
 
     pub(super) fn read(&self, position: u64, end: u64) -> Result<Record, Error> {
+        if let Some(copy) = self.copies.read().iter().find(|it| it.position == position) {
+            return Ok(copy.clone());
+        }
         let head = self.head(position, end)?.ok_or(Error::NoRecord(position))?;
         self.body(&head)
     }
@@ -148,6 +159,10 @@ impl Shared {
         known.push_front((position, dictionary.clone()));
         known.truncate(DICTIONARIES_MAX);
         Ok(dictionary)
+    }
+
+    pub(super) fn set_copies(&self, copies: Vec<Record>) {
+        *self.copies.write() = copies;
     }
 
     pub(super) fn forget_dictionaries(&self) {

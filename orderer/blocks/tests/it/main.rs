@@ -4,6 +4,7 @@
 
 mod archive;
 mod block_log;
+mod checkpoints;
 mod compression;
 mod damage;
 mod deliver;

@@ -16,6 +16,18 @@ impl TermSpans {
         Self { base: (index, term), spans: Vec::new(), last: index }
     }
 
+    /// The last index, followed by the index and term of the base and of each span.
+    pub(crate) fn to_numbers(&self) -> Vec<u64> {
+        let pairs = [&self.base].into_iter().chain(&self.spans).flat_map(|it| [it.0, it.1]);
+        [self.last].into_iter().chain(pairs).collect()
+    }
+
+    pub(crate) fn from_numbers(numbers: &[u64]) -> Option<Self> {
+        let (last, pairs) = numbers.split_first()?;
+        let mut pairs = pairs.as_chunks().0.iter().map(|[index, term]| (*index, *term));
+        Some(Self { base: pairs.next()?, spans: pairs.collect(), last: *last })
+    }
+
     pub(crate) fn first_index(&self) -> u64 {
         self.base.0 + 1
     }

@@ -134,9 +134,16 @@ impl Disk {
         consenters: usize,
     ) -> Result<Restored, ReplayError> {
         let mut replay = Replay::new(genesis, consenters)?;
+        let mut running = replay.clone();
         for record in &self.0.lock().unwrap().records {
             replay.push(record.clone())?;
+            running.push_written(record.clone())?;
         }
+        assert_eq!(
+            Replay::resume(&running.save(), self).as_ref(),
+            Some(&replay),
+            "a checkpoint differs"
+        );
         Ok(replay.finish())
     }
 }

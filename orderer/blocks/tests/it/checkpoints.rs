@@ -1,0 +1,121 @@
+//! A block log opens from its checkpoint, and no damaged or outdated checkpoint changes what it returns.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use carecord_blocks::BlockLog;
+use carecord_blocks::block_log::LABEL;
+use carecord_blocks::record_log::{Check, Options, archive, check};
+use carecord_blocks::storage::{Disk, Simulated, Storage};
+
+use crate::compression::FIRST;
+
+const OPTIONS: Options = Options { label: LABEL, segment_bytes: 500, check: Check::Heads };
+const DERIVED: [&str; 3] = ["checkpoint-0", "checkpoint-1", "index"];
+
+fn open(storage: &Arc<Simulated>) -> BlockLog {
+    BlockLog::open(storage.clone(), OPTIONS).unwrap()
+}
+
+fn fill(log: &mut BlockLog, numbers: Range<u64>, text: &str) {
+    for number in numbers {
+        log.append(number, format!("{text} {number}").as_bytes()).unwrap();
+        log.sync().unwrap();
+    }
+}
+
+fn filled() -> Arc<Simulated> {
+    let storage = Simulated::new();
+    fill(&mut open(&storage), 0..60, "block");
+    storage
+}
+
+fn assert_holds(log: &BlockLog, numbers: Range<u64>, text: &str) {
+    for number in numbers.clone() {
+        assert_eq!(log.read(number).unwrap().unwrap(), format!("{text} {number}"));
+    }
+    assert_eq!((log.height(), log.read(numbers.end).unwrap()), (numbers.end, None));
+}
+
+#[test]
+fn a_start_reads_no_old_record_unless_it_checks_everything() {
+    let storage = filled();
+    let mut first = storage.content(FIRST);
+    first[32..].fill(0);
+    storage.set_content(FIRST, first);
+    let log = open(&storage);
+    assert_holds(&log, 20..60, "block");
+    assert!(log.read(1).unwrap_err().to_string().contains("is corrupt at byte"));
+    BlockLog::open(storage, Options { check: Check::Everything, ..OPTIONS }).unwrap_err();
+}
+
+#[test]
+fn a_missing_old_segment_is_still_refused() {
+    let storage = filled();
+    Simulated::remove(&storage, &storage.list().unwrap()[1]);
+    assert!(BlockLog::open(storage, OPTIONS).unwrap_err().to_string().contains("is missing"));
+}
+
+#[test]
+fn any_damage_to_a_derived_file_is_gone_after_a_restart() {
+    for name in DERIVED {
+        for at in 0..filled().content(name).len() {
+            let (flipped, shortened) = (filled(), filled());
+            shortened.set_content(name, shortened.content(name)[..at].to_vec());
+            assert_holds(&open(&shortened), 0..60, "block");
+
+            flipped.rot(name, at, 1);
+            let mut log = open(&flipped);
+            for number in 0..60 {
+                match log.read(number) {
+                    Ok(block) => assert_eq!(block.unwrap(), format!("block {number}")),
+                    Err(error) => assert!(error.to_string().contains("the index is damaged")),
+                }
+            }
+            fill(&mut log, 60..80, "block");
+            assert_holds(&open(&flipped), 0..80, "block");
+        }
+    }
+}
+
+/// An earlier release can roll a log back, and knows nothing of its checkpoints.
+#[test]
+fn the_checkpoints_of_a_log_that_was_cut_are_not_used() {
+    for (text, height) in [("other", 40), ("other", 70), ("a longer one", 70)] {
+        let storage = filled();
+        let outdated = DERIVED.map(|name| (name, storage.content(name)));
+        let mut log = open(&storage);
+        log.cut(10).unwrap();
+        fill(&mut log, 10..height, text);
+        assert_holds(&log, 10..height, text);
+        assert_holds(&open(&storage), 10..height, text);
+        outdated.into_iter().for_each(|(name, bytes)| storage.set_content(name, bytes));
+        assert_holds(&open(&storage), 10..height, text);
+    }
+}
+
+#[test]
+fn a_power_cut_after_any_block_leaves_a_usable_checkpoint() {
+    let storage = filled();
+    storage.rot(FIRST, 40, 1);
+    for number in 60..100 {
+        fill(&mut open(&storage), number..number + 1, "block");
+        storage.crash(|_| 0);
+        assert_holds(&open(&storage), 20..number + 1, "block");
+    }
+}
+
+#[test]
+fn the_first_and_the_last_block_need_no_archive() {
+    let (folder, cold) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let open = || BlockLog::open(Disk::open(folder.path()).unwrap(), OPTIONS).unwrap();
+    fill(&mut open(), 0..60, "block");
+    archive(folder.path(), cold.path().to_str().unwrap(), 0).unwrap();
+    drop(cold);
+    check(folder.path(), Check::Everything).unwrap();
+    fill(&mut open(), 60..100, "block");
+    let log = open();
+    assert_holds(&log, 59..100, "block");
+    assert_eq!(log.read(0).unwrap().unwrap(), "block 0");
+    log.read(1).unwrap_err();
+}
