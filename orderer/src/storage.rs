@@ -87,6 +87,7 @@ pub(crate) async fn reread(mut appender: Appender) -> Result<(Appender, Option<R
         // Where things lie is known already, and readers rely on it.
         let resumed = appender.checkpoints.latest().and_then(|it| Resumed::at(it, &appender.log));
         let replay = resumed.unwrap_or_default().read_on(&appender.log, |_, _| Ok(()))?.replay;
+        appender.places.write().verified_blocks = replay.as_ref().map_or(0, Replay::height);
         Ok((appender, replay.map(Replay::finish)))
     };
     let failed =
@@ -98,8 +99,9 @@ pub(crate) fn open_on(log: RecordLog, checkpoints: Checkpoints) -> Result<Opened
     let resumed = checkpoints.latest().and_then(|it| Resumed::at(it, &log));
     let (resumed, checkpoints) = resumed.map(|it| (it, checkpoints)).unwrap_or_default();
     let blocks = Arc::clone(checkpoints.positions());
-    let Resumed { places, replay, .. } =
+    let Resumed { mut places, replay, .. } =
         resumed.read_on(&log, |places, stored| places.note(stored, (&log, &blocks)))?;
+    places.verified_blocks = replay.as_ref().map_or(0, Replay::height);
     let places = Arc::new(RwLock::new(places));
     Ok(Opened {
         log: Arc::new(Log { reader: log.reader(), blocks, places: Arc::clone(&places) }),
@@ -152,6 +154,9 @@ impl Appender {
     /// Saves a checkpoint if one is due.
     pub(crate) fn checkpoint(&mut self) {
         let Self { log, checkpoints, replay: Some(replay), places } = self else { return };
+        if replay.height() > places.read().verified_blocks {
+            return;
+        }
         checkpoints.save_if_due(log, |blocks| restore::summary(replay, &places.read(), blocks));
     }
 }
@@ -159,6 +164,11 @@ impl Appender {
 // === impl Log ===
 
 impl Log {
+    /// The core has verified the committed blocks below this height.
+    pub(crate) fn note_verified(&self, height: u64) {
+        self.places.write().verified_blocks = height;
+    }
+
     /// A block's bytes; `None` above what is known. Whether it may be delivered is the height's question.
     pub(crate) fn block(&self, number: u64) -> Result<Option<Bytes>, Error> {
         let place = self.blocks.get(number)?;

@@ -41,6 +41,7 @@ pub(super) async fn run(
     let settings = peer_config(config, &identity, observed, built_in)?;
     let peer = Peer::open(PeerConfig { builders: builders(path), ..settings })
         .map_err(|error| failed(config, &error))?;
+    super::read_back::note_unopened(peer.unopened_channels());
     for (_, newest) in config.channels.iter().filter_map(|it| host::newest_kept(it).ok()) {
         peer.expect_configuration(newest);
     }

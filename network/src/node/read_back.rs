@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use carecord_blocks::record_log::{self, Damage, ReadBack};
 use carecord_monitoring::Registry;
 use carecord_monitoring::metrics::LogDamageMetrics;
+use parking_lot::Mutex;
 
 use super::background::{host_of, spawn};
 use super::config::NodeConfig;
@@ -23,6 +24,14 @@ const BYTES_PER_LOG: u64 = 256 << 10;
 const STEPS_PER_RETRY: u64 = 3;
 /// After a check of its databases, a node rests this many times as long as the check took.
 const DATABASES_REST: u32 = 200;
+
+/// The channels that the peer has failed to open, until their logs have been searched for the cause.
+static FAILED_TO_OPEN: Mutex<Vec<String>> = Mutex::new(Vec::new());
+
+/// Has the logs of these channels read first. If one is damaged, the node restarts after its repair.
+pub(super) fn note_unopened(channels: Vec<String>) {
+    *FAILED_TO_OPEN.lock() = channels;
+}
 
 /// The logs of one node.
 pub(super) struct Logs {
@@ -112,8 +121,20 @@ impl Logs {
         self.unopened.extend(self.damaged.keys().cloned());
     }
 
+    /// The check before the start covers only the end of a log, and the replay of a crashed peer's state can read more.
+    fn search_unopened(&mut self, all: &BTreeMap<String, PathBuf>) {
+        let failed = std::mem::take(&mut *FAILED_TO_OPEN.lock());
+        for (channel, log) in all.iter().filter(|(channel, _)| failed.contains(channel)) {
+            if let Ok(ReadBack::Damaged(damage)) = record_log::read_back(log, 0, u64::MAX) {
+                self.note(channel, damage.position(), &damage.error);
+                self.unopened.extend(self.host.is_some().then(|| channel.clone()));
+            }
+        }
+    }
+
     fn step(&mut self, retries: bool) {
         let (all, mut left) = (self.all(), BYTES_PER_STEP);
+        self.search_unopened(&all);
         self.damaged.retain(|channel, _| all.contains_key(channel));
         for (channel, position) in self.damaged.clone().into_iter().filter(|_| retries) {
             self.read(&channel, &all[&channel], (position, BYTES_PER_STEP), true);

@@ -31,7 +31,8 @@ fn archived_blocks_are_served_and_verified_and_block_a_rollback() {
     let before = nodes.map(chain);
     network.run("network down");
     let dir = Path::new(network.dir());
-    let logs = ["nodes/hospital-a/data/ledgers/care/blocks", "nodes/orderer1/data/care"].map(|it| dir.join(it));
+    let logs = ["nodes/hospital-a/data/ledgers/care/blocks", "nodes/orderer1/data/care"]
+        .map(|it| dir.join(it));
     split(&logs[0], *b"BLKS");
     split(&logs[1], *b"ORDR");
     network.attempt("ledger archive --node orderer1 --to cold").unwrap_err();

@@ -13,7 +13,9 @@ use carecord_proto::{block, decode};
 use prost::Message;
 
 use crate::Error;
-use crate::record_log::{Check, Checkpoints, Options, Positions, RecordLog, RecordReader, Summary};
+use crate::record_log::{
+    Check, Checkpoints, Options, Positions, Record, RecordLog, RecordReader, Summary,
+};
 use crate::storage::{Disk, Storage};
 
 /// The record kind of a block in a block log.
@@ -142,6 +144,11 @@ impl BlockLog {
         self.next.unwrap_or(0)
     }
 
+    /// The position at which the last segment begins. Everything before it can be archived.
+    pub fn segment_base(&self) -> u64 {
+        self.log.segment_base()
+    }
+
     /// How many bytes of a torn tail were cut at opening.
     pub fn cut_bytes(&self) -> u64 {
         self.log.cut_bytes()
@@ -187,7 +194,7 @@ impl BlockReader {
     /// A block's bytes; `None` if there is none of that number.
     pub fn read(&self, number: u64) -> Result<Option<Bytes>, Error> {
         let Some(position) = self.position(number)? else { return Ok(None) };
-        Ok(Some(self.records.read(position)?.bytes))
+        Ok(Some(self.record(number, position)?.bytes))
     }
 
     /// A block; `None` if there is none of that number.
@@ -199,6 +206,14 @@ impl BlockReader {
     /// The durable blocks from `number` on, without looking each one up; ends at the height it meets.
     pub fn blocks_from(&self, number: u64) -> BlockIter {
         BlockIter { reader: self.clone(), number, position: None }
+    }
+
+    /// The index is a derived file, so the record itself must name the block.
+    fn record(&self, number: u64, position: u64) -> Result<Record, Error> {
+        match self.records.read(position)? {
+            record if record.index == number => Ok(record),
+            record => Err(Error::OutOfOrder { expected: number, found: record.index }),
+        }
     }
 
     fn position(&self, number: u64) -> Result<Option<u64>, Error> {
@@ -235,7 +250,7 @@ impl BlockIter {
             Some(position) => position,
             None => self.reader.position(self.number)?.ok_or(Error::NoRecord(self.number))?,
         };
-        let record = self.reader.records.read(position)?;
+        let record = self.reader.record(self.number, position)?;
         let block = decode_block(self.number, &record.bytes)?;
         self.position = Some(record.next);
         self.number += 1;

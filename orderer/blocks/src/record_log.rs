@@ -215,6 +215,11 @@ impl RecordLog {
         self.shared.end()
     }
 
+    /// The position at which the last segment begins.
+    pub(crate) fn segment_base(&self) -> u64 {
+        self.shared.last().base
+    }
+
     /// How many bytes of a torn tail were cut at opening.
     pub fn cut_bytes(&self) -> u64 {
         self.cut_bytes

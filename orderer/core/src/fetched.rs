@@ -52,6 +52,9 @@ impl Fetched {
         let above = self.newest.as_ref().map_or(0, |newest| newest.number - number);
         let above = usize::try_from(above).unwrap_or(usize::MAX);
         self.fingerprints.drain(..self.fingerprints.len().saturating_sub(above));
+        if above == 0 {
+            self.fingerprints.shrink_to_fit();
+        }
     }
 
     /// Fails if a different block with this number was fetched.

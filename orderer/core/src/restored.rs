@@ -123,19 +123,27 @@ impl Replay {
             Record::Entry(entry) => state.append(entry),
             Record::HardState(hard_state) => state.set_hard_state(hard_state, Tip::follow_at),
             Record::Truncate { from } => state.truncate(from),
-            Record::Fetched { block, .. } => state.fetched(&block),
+            Record::Fetched { block, .. } => state.fetched(&block, Tip::follow),
             Record::Snapshot(point) => state.snapshot(point),
         }
     }
 
-    /// Takes a record that the running core has written. The core checks the data of each block that it commits, so this does not hash it again.
+    /// Takes a record that the running node has written, without hashing its block again.
+    ///
+    /// The core checks a block after its commit index is written. Save the result only when the core has reached [`Self::height`].
     pub fn push_written(&mut self, record: Record) -> Result<(), ReplayError> {
         match record {
             Record::HardState(it) => {
                 self.state.set_hard_state(it, |tip, block, _| tip.follow_made(block))
             }
+            Record::Fetched { block, .. } => self.state.fetched(&block, Tip::follow_made),
             other => self.push(other),
         }
+    }
+
+    /// The number of committed blocks.
+    pub fn height(&self) -> u64 {
+        self.state.height()
     }
 
     /// The state after the last record.
@@ -290,13 +298,17 @@ impl Restored {
         Ok(())
     }
 
-    fn fetched(&mut self, bytes: &Bytes) -> Result<(), ReplayError> {
+    fn fetched(
+        &mut self,
+        bytes: &Bytes,
+        follow: fn(&Tip, &Block) -> Result<Tip, ChainError>,
+    ) -> Result<(), ReplayError> {
         let block = chain::decode(bytes)?;
         // Earlier versions gave a catch-up up and began again after the tip.
         if block::number(&block) == self.tip.number + 1 {
             self.fetched = Fetched::default();
         }
-        let next = self.newest().follow(&block)?;
+        let next = follow(self.newest(), &block)?;
         self.fetched.push(next);
         Ok(())
     }

@@ -24,6 +24,8 @@ pub(super) struct Places {
     /// The index before the first of `entries`.
     base: u64,
     commit: u64,
+    /// How many committed blocks a replay or the core has verified. No checkpoint may cover a later one.
+    pub(super) verified_blocks: u64,
 }
 
 /// The log, and the positions of its blocks by number.
@@ -48,7 +50,7 @@ struct Saved {
 
 impl Places {
     pub(super) fn save(&self) -> Bytes {
-        let Self { final_blocks, base, commit, ref uncommitted, ref entries } = *self;
+        let Self { final_blocks, base, commit, ref uncommitted, ref entries, .. } = *self;
         let (uncommitted, entries) =
             (uncommitted.iter().copied().collect(), entries.clone().into());
         Saved { final_blocks, uncommitted, entries, base, commit }.encode_to_vec().into()
@@ -58,7 +60,7 @@ impl Places {
         let Saved { final_blocks, uncommitted, entries, base, commit } =
             Saved::decode(saved).ok()?;
         let (uncommitted, entries) = (uncommitted.into_iter().collect(), entries.into());
-        Some(Self { final_blocks, uncommitted, entries, base, commit })
+        Some(Self { final_blocks, uncommitted, entries, base, commit, verified_blocks: 0 })
     }
 
     pub(super) fn final_blocks(&self) -> u64 {

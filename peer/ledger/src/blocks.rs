@@ -28,11 +28,13 @@ impl Blocks {
         self.reader.height()
     }
 
-    /// Stores the next block; it is on the disk when this returns.
-    pub(crate) fn append(&self, block: &Block) -> Result<(), Error> {
+    /// Stores the next block durably. Returns whether that has closed a segment.
+    pub(crate) fn append(&self, block: &Block) -> Result<bool, Error> {
         let mut log = self.log.lock();
+        let base = log.segment_base();
         log.append_block(block)?;
-        log.sync()
+        log.sync()?;
+        Ok(log.segment_base() != base)
     }
 
     /// The block of this number.

@@ -142,9 +142,13 @@ impl Ledger {
         block::set_commit_hash(&mut block, savepoint.commit_hash.as_ref().map_or(&[], |h| &h[..]));
         let started = Instant::now();
         self.private.keep(number, &taken, &updates).map_err(Error::Private)?;
-        self.blocks.append(&block)?;
+        let has_closed_segment = self.blocks.append(&block)?;
         let log = started.elapsed();
         self.engine.write(batch)?;
+        // A closed segment can be archived, so the replay after a crash must not need it.
+        if has_closed_segment {
+            self.engine.flush()?;
+        }
         if updates.public(LIFECYCLE).is_some_and(|rows| !rows.is_empty()) {
             self.collections.forget();
         }

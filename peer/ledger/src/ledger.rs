@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use carecord_blocks::BlockReader;
+use carecord_blocks::record_log::remove_checkpoints;
 use carecord_blocks::storage::{Disk, Storage};
 use carecord_channel::Bundle;
 use carecord_proto::block;
@@ -96,6 +97,11 @@ impl Ledger {
                 tracing::warn!(dir = %dir.display(), %error, "rebuilding state from the block log");
                 std::fs::remove_dir_all(dir.join(STATE)).map_err(|error| folder(dir, error))?;
                 Self::open_stored(dir, options)
+            }
+            // A replay can reach behind the checkpoint. Without one, the check before the next start finds the damage.
+            Err(error @ Error::Log(carecord_blocks::Error::Corrupt { .. })) => {
+                remove_checkpoints(&dir.join(BLOCKS))?;
+                Err(error)
             }
             opened => opened,
         }

@@ -80,8 +80,10 @@ impl Saved {
     /// The newest checkpoint that is intact and belongs to this log, with its index in [`NAMES`].
     pub(super) fn newest(open: Open<'_>) -> Option<(usize, Self)> {
         let read = |slot: usize| Some((slot, Self::read(&*open(NAMES[slot]).ok()?)?));
-        let all = (0..NAMES.len()).filter_map(read);
-        all.filter(|(_, it)| it.fits(open).unwrap_or(false)).max_by_key(|(_, it)| it.end)
+        let mut all = Vec::from_iter((0..NAMES.len()).filter_map(read));
+        all.sort_by_key(|(_, it)| it.end);
+        // The older one may end in an archived segment, so it is compared only if the newer one does not fit.
+        all.into_iter().rfind(|(_, it)| it.fits(open).unwrap_or(false))
     }
 
     pub(super) fn write(&self, file: &dyn StoredFile) -> io::Result<()> {

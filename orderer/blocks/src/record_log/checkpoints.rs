@@ -18,6 +18,8 @@ use crate::storage::Storage;
 const INTERVAL_BYTES: u64 = 2 << 20;
 /// It also grows by this many times a checkpoint's size, which bounds the cost of large ones.
 const INTERVAL_PER_BYTE: u64 = 16;
+/// A start also checks up to this many bytes before the checkpoint.
+const RECHECKED_BYTES_MAX: u64 = 2 * INTERVAL_BYTES;
 
 /// The checkpoints of one log. The default value belongs to a log that is read from its start.
 #[derive(Debug, Default)]
@@ -103,7 +105,9 @@ impl Checkpoints {
     fn save(&mut self, log: &RecordLog, summary: Summary) -> Result<(), Error> {
         let (segment, end, name) = (log.shared.last(), log.end(), NAMES[self.next_slot]);
         let failed = |source| Error::Io { file: log.storage.describe(name), source };
-        let checked_from = self.attempted_at.max(segment.base);
+        let earliest = end.saturating_sub(RECHECKED_BYTES_MAX).max(segment.base);
+        let starts = summary.needed.iter().copied().chain([self.attempted_at, segment.base]);
+        let checked_from = starts.filter(|it| *it >= earliest).min().unwrap_or(end);
         let copies = summary.needed.range(..checked_from).map(|it| log.read(*it).map(Into::into));
         let copies = copies.collect::<Result<_, _>>()?;
         // The index is durable before a checkpoint relies on it.

@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use super::Check;
 use super::checkpoint_file::Saved;
+use super::compression::{Compressed, Mode};
 use super::format::{self, BadHead, HEAD, MARK_LEN, MARK_NAME, MARK_SLOT, RecordHead};
 use crate::Error;
 use crate::storage::{StoredFile, open_read_only};
@@ -133,12 +134,20 @@ impl<'a> Segment<'a> {
         take(&self.checked_head(label)?)?;
         let reads_all = check == Check::Everything || self.base + self.size >= self.end;
         let mut offset = from.saturating_sub(self.base).max(HEAD as u64);
+        let mut unchecked = ..offset;
         while offset < self.synced_len() {
             let head = self.record_head(offset)?;
             take(&head.encode())?;
             // An archived segment's heads are in its stub. Only reading a body shows that the archive is there.
             if reads_all || offset == HEAD as u64 {
-                take(&self.checked_body(offset, &head)?)?;
+                let body = self.checked_body(offset, &head)?;
+                take(&body)?;
+                // The first records can need the dictionary of one earlier record.
+                if let Some(carrier) = carrier_of(&head, &body).filter(|it| unchecked.contains(it))
+                {
+                    self.checked_body(carrier, &self.record_head(carrier)?)?;
+                    unchecked = ..carrier;
+                }
             }
             offset += HEAD as u64 + u64::from(head.len);
             totals.records += 1;
@@ -193,6 +202,14 @@ impl<'a> Segment<'a> {
         let mut bytes = vec![0; len.min(left)];
         self.file.read_at(&mut bytes, offset).map_err(io(self.path))?;
         Ok(bytes)
+    }
+}
+
+/// The offset of the record whose dictionary this one needs.
+fn carrier_of(head: &RecordHead, body: &[u8]) -> Option<u64> {
+    match Compressed::parse(body, head.plain_len)?.mode {
+        Mode::Dependent(carrier) if head.plain_len > 0 => Some(carrier),
+        _ => None,
     }
 }
 

@@ -1,12 +1,16 @@
 //! A block log opens from its checkpoint, and no damaged or outdated checkpoint changes what it returns.
 
+use std::fs::File;
 use std::ops::Range;
+use std::os::unix::fs::FileExt;
+use std::path::Path;
 use std::sync::Arc;
 
-use carecord_blocks::BlockLog;
 use carecord_blocks::block_log::LABEL;
-use carecord_blocks::record_log::{Check, Options, archive, check};
+use carecord_blocks::record_log::{Check, Options, archive, check, remove_checkpoints};
 use carecord_blocks::storage::{Disk, Simulated, Storage};
+use carecord_blocks::{BlockLog, Error};
+use carecord_proto::hash::sha256;
 
 use crate::compression::FIRST;
 
@@ -118,4 +122,42 @@ fn the_first_and_the_last_block_need_no_archive() {
     assert_holds(&log, 59..100, "block");
     assert_eq!(log.read(0).unwrap().unwrap(), "block 0");
     log.read(1).unwrap_err();
+}
+
+/// A log of 6 MiB in one segment, as an earlier release or a restore leaves it. Its blocks share dictionaries.
+fn without_checkpoints(folder: &Path) {
+    let mut log = BlockLog::open_dir(folder).unwrap();
+    for number in 0..3_000_u64 {
+        let noise = (0..64).flat_map(|it| sha256(&[&number.to_be_bytes(), &[it]]));
+        log.append(number, &Vec::from_iter(noise.chain([0; 500]))).unwrap();
+    }
+    log.sync().unwrap();
+    remove_checkpoints(folder).unwrap();
+}
+
+#[test]
+fn an_older_log_is_read_once_and_its_check_then_covers_all_that_a_start_reads() {
+    let folder = tempfile::tempdir().unwrap();
+    without_checkpoints(folder.path());
+    let start = || BlockLog::open_dir(folder.path())?.read(2_999);
+    let last = start().unwrap();
+    let segment = File::options().write(true).open(folder.path().join(FIRST)).unwrap();
+    segment.write_all_at(&vec![0; 1 << 20], 32).unwrap();
+    check(folder.path(), Check::Heads).unwrap();
+    assert_eq!(start().unwrap(), last);
+
+    // This spares the last block, but not its dictionary.
+    let length = usize::try_from(segment.metadata().unwrap().len()).unwrap();
+    segment.write_all_at(&vec![0; length - 3_000], 32).unwrap();
+    start().unwrap_err();
+    check(folder.path(), Check::Heads).unwrap_err();
+}
+
+#[test]
+fn the_index_of_another_log_never_gives_a_wrong_block() {
+    let (storage, other) = (filled(), Simulated::new());
+    // Each of these records is as long as two of the first log.
+    fill(&mut open(&other), 0..60, &"x".repeat(44));
+    storage.set_content("index", other.content("index"));
+    assert!(matches!(open(&storage).read(1), Err(Error::OutOfOrder { expected: 1, found: 2 })));
 }

@@ -66,6 +66,7 @@ impl Owner<'_> {
         let name = [self.start.shared.name.as_str()];
         let metrics = &self.start.host.metrics;
         metrics.raft.committed_block_number.with_label_values(&name).set(number as i64);
+        self.start.shared.log.note_verified(number + 1);
         self.start.shared.deliverable(number + 1, metrics);
     }
 
