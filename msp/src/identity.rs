@@ -8,7 +8,7 @@ use carecord_proto::common::MspPrincipal;
 use carecord_proto::common::msp_role::MspRoleType;
 
 use crate::member::Member;
-use crate::msp::Core;
+use crate::msp::{Core, Prefix};
 use crate::multiples::together::{self, Signed};
 use crate::signature::{self, Ecdsa};
 use crate::x509::key::PublicKey;
@@ -108,8 +108,9 @@ impl Identity {
     /// together that takes less than half the time. `false` says nothing, and is the answer for all that endorse seldom.
     pub fn are_known_to_endorse(payload: &[u8], signatures: &[(&Self, &[u8])]) -> Vec<bool> {
         let (mut asked, mut known) = (Vec::new(), Vec::new());
+        let mut payload = Prefix::new(payload);
         for (identity, signature) in signatures {
-            let signed = identity.endorsing(payload, signature);
+            let signed = identity.endorsing(&mut payload, signature);
             known.push(signed.is_some());
             asked.extend(signed);
         }
@@ -118,10 +119,13 @@ impl Identity {
         known
     }
 
-    fn endorsing(&self, payload: &[u8], signature: &[u8]) -> Option<Signed<'_>> {
+    fn endorsing(&self, payload: &mut Prefix<'_>, signature: &[u8]) -> Option<Signed<'_>> {
         let PublicKey::Ecdsa(key) = &self.member.certificate.key else { return None };
         let numbers = Ecdsa::from_der(signature).ok().filter(|it| it.is_low_s(key.curve))?;
-        key.signed(&self.core.signature_hash.hash([payload, &self.serialized[..]])?, &numbers)
+        key.signed(
+            self.core.signature_hash.hash_after(payload, &self.serialized)?.as_ref(),
+            &numbers,
+        )
     }
 
     fn digest(&self, message: &[u8]) -> Result<Vec<u8>, Error> {

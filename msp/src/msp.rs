@@ -63,6 +63,18 @@ pub(crate) struct Hasher {
     algorithm: Option<&'static digest::Algorithm>,
 }
 
+/// Bytes with which several messages begin.
+pub(crate) struct Prefix<'a> {
+    bytes: &'a [u8],
+    hashed: Option<digest::Context>,
+}
+
+impl<'a> Prefix<'a> {
+    pub(crate) fn new(bytes: &'a [u8]) -> Self {
+        Self { bytes, hashed: None }
+    }
+}
+
 impl Hasher {
     /// The function for identifiers.
     pub(crate) fn of_function(name: &str) -> Hasher {
@@ -91,6 +103,24 @@ impl Hasher {
         let mut context = digest::Context::new(self.algorithm?);
         parts.into_iter().for_each(|part| context.update(part));
         Some(context.finish().as_ref().to_vec())
+    }
+
+    /// Hashes `prefix` followed by `rest`. Calls with the same prefix and function hash it once.
+    pub(crate) fn hash_after(
+        &self,
+        prefix: &mut Prefix<'_>,
+        rest: &[u8],
+    ) -> Option<digest::Digest> {
+        let algorithm = self.algorithm?;
+        prefix.hashed.take_if(|it| it.algorithm() != algorithm);
+        let hashed = prefix.hashed.get_or_insert_with(|| {
+            let mut context = digest::Context::new(algorithm);
+            context.update(prefix.bytes);
+            context
+        });
+        let mut context = hashed.clone();
+        context.update(rest);
+        Some(context.finish())
     }
 
     pub(crate) fn name(&self) -> &str {
@@ -174,4 +204,19 @@ pub(crate) fn decode_serialized(mut bytes: &[u8]) -> Result<SerializedIdentity, 
     SerializedIdentity::decode(&mut bytes).map_err(|_| {
         Error::SerializedIdentity("proto: cannot parse invalid wire-format data".into())
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_shared_prefix_changes_no_hash() {
+        let mut prefix = Prefix::new(b"response");
+        for (family, rest) in [("SHA2", b"a"), ("SHA2", b"b"), ("SHA3", b"c"), ("SHA2", b"d")] {
+            let hasher = Hasher::of_family(family);
+            let shared = hasher.hash_after(&mut prefix, rest).unwrap();
+            assert_eq!(shared.as_ref(), hasher.hash([prefix.bytes, rest]).unwrap());
+        }
+    }
 }

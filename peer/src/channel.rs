@@ -258,5 +258,5 @@ pub(crate) fn envelope_in(block: &Block, tx: u64) -> Option<Envelope> {
 /// The chaincode event of a transaction, if it has one.
 fn event(envelope: &bytes::Bytes) -> Option<ChaincodeEvent> {
     let envelope = open_envelope(envelope).ok()?;
-    transaction::Opened::open_payload(&envelope.payload).ok()?.event().ok()?
+    transaction::Opened::open_judged(&envelope.payload).ok()?.event().ok()?
 }

@@ -62,39 +62,41 @@ impl endorser_server::Endorser for EndorserService {
         request: Request<SignedProposal>,
     ) -> Result<tonic::Response<ProposalResponse>, Status> {
         let signed = request.into_inner();
-        match process(&self.peer, signed, Purpose::Endorse).await {
+        match process(&self.peer, signed, None, Purpose::Endorse).await {
             Ok(response) => Ok(response.into()),
             Err(refusal) => Err(Status::unknown(refusal.message)),
         }
     }
 }
 
-/// Processes a proposal.
+/// Processes a proposal. A caller that has `opened` it passes that along, so that it is hashed once.
 ///
 /// What goes wrong in simulation is a response of status 500 without payload; what the chaincode refuses has one.
 pub(crate) async fn process(
     peer: &Arc<Peer>,
     signed: SignedProposal,
+    opened: Option<&Arc<Opened>>,
     purpose: Purpose,
 ) -> Result<ProposalResponse, Refusal> {
     let metrics = &peer.config().metrics.endorser;
     metrics.proposals_received.inc();
-    let opened = Opened::open(&signed).map_err(|error| {
+    let opened = opened.cloned().map_or_else(|| Opened::open(&signed).map(Arc::new), Ok);
+    let opened = opened.map_err(|error| {
         metrics.proposal_validation_failures.inc();
         Refusal::last(error.to_string())
     })?;
-    let (tx_id, begun) = (opened.tx_id().to_owned(), Instant::now());
-    let answer = answer(peer, opened, signed, purpose).await;
+    let begun = Instant::now();
+    let answer = answer(peer, Arc::clone(&opened), signed, purpose).await;
     if purpose == Purpose::Endorse {
         let is_endorsed = answer.as_ref().is_ok_and(|answer| answer.endorsement.is_some());
-        stages::tell(Stage::Simulate, &tx_id, begun, is_endorsed);
+        stages::tell(Stage::Simulate, opened.tx_id(), begun, is_endorsed);
     }
     answer
 }
 
 async fn answer(
     peer: &Arc<Peer>,
-    opened: Opened,
+    opened: Arc<Opened>,
     signed: SignedProposal,
     purpose: Purpose,
 ) -> Result<ProposalResponse, Refusal> {
@@ -112,7 +114,7 @@ async fn answer(
     let (response, outgoing) = simulated(peer, proposal).await;
     let Some(outgoing) = outgoing else { return Ok(response) };
     // Before anybody can submit it: the block may come from anywhere, the plaintext only from here.
-    Ok(match distribute(peer, outgoing).await {
+    Ok(match Box::pin(distribute(peer, outgoing)).await {
         Ok(()) => response,
         Err(reason) => {
             tracing::warn!(channel = channel_id, reason, "proposal failed");

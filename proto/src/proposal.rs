@@ -180,6 +180,38 @@ pub fn proposal_hash(channel_header: &[u8], signature_header: &[u8], payload: &[
     sha256(&[channel_header, signature_header, payload])
 }
 
+/// Who proposes, and where. Unlike [`Opened`], this neither copies nor hashes the call.
+#[derive(Debug)]
+pub struct Headers {
+    header: Header,
+    /// The parsed channel header.
+    pub channel_header: ChannelHeader,
+    /// The parsed signature header.
+    pub signature_header: SignatureHeader,
+    /// The chaincode that the header names.
+    pub chaincode: String,
+}
+
+impl Headers {
+    /// Reads the headers of a proposal.
+    pub fn open(signed: &SignedProposal) -> Result<Self, Error> {
+        Self::of(&decode("Proposal", &signed.proposal_bytes)?)
+    }
+
+    fn of(proposal: &Proposal) -> Result<Self, Error> {
+        let header: Header = decode("Header", &proposal.header)?;
+        let channel_header: ChannelHeader = decode("ChannelHeader", &header.channel_header)?;
+        let signature_header = decode("SignatureHeader", &header.signature_header)?;
+        let extension: ChaincodeHeaderExtension =
+            decode("ChaincodeHeaderExtension", &channel_header.extension)?;
+        let chaincode = extension.chaincode_id.ok_or(Error::NoChaincodeId)?.name;
+        if chaincode.is_empty() {
+            return Err(Error::NoChaincodeName);
+        }
+        Ok(Self { header, channel_header, signature_header, chaincode })
+    }
+}
+
 /// A proposal read through all its layers.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Opened {
@@ -212,15 +244,8 @@ impl Opened {
     /// The same from the proposal's bytes alone.
     pub fn open_bytes(bytes: &Bytes) -> Result<Self, Error> {
         let proposal: Proposal = decode("Proposal", bytes)?;
-        let header: Header = decode("Header", &proposal.header)?;
-        let channel_header: ChannelHeader = decode("ChannelHeader", &header.channel_header)?;
-        let signature_header = decode("SignatureHeader", &header.signature_header)?;
-        let extension: ChaincodeHeaderExtension =
-            decode("ChaincodeHeaderExtension", &channel_header.extension)?;
-        let chaincode = extension.chaincode_id.ok_or(Error::NoChaincodeId)?.name;
-        if chaincode.is_empty() {
-            return Err(Error::NoChaincodeName);
-        }
+        let Headers { header, channel_header, signature_header, chaincode } =
+            Headers::of(&proposal)?;
         let payload: ChaincodeProposalPayload =
             decode("ChaincodeProposalPayload", &proposal.payload)?;
         let invocation: ChaincodeInvocationSpec =

@@ -3,16 +3,17 @@
 //! Place in the flow: the gateway joins endorsements with [`build`]; the client signs; validator and committer open it
 //! layer by layer. Each layer's failure has its own variant of [`Error`], because each has its own validation code.
 
+mod nested;
+
 use bytes::Bytes;
 use prost::Message;
 
-use crate::common::{Header, Payload, SignatureHeader};
+use crate::common::{Header, SignatureHeader};
 use crate::envelope;
 use crate::proposal;
 use crate::protos::{
     ChaincodeAction, ChaincodeActionPayload, ChaincodeEndorsedAction, ChaincodeEvent, ChaincodeId,
     Endorsement, ProposalResponse, ProposalResponsePayload, Response, Transaction,
-    TransactionAction,
 };
 use crate::{Malformed, decode};
 
@@ -126,14 +127,9 @@ fn prepared(
             endorsements,
         }),
     };
-    let action = TransactionAction {
-        header: opened.header.signature_header.clone(),
-        payload: action.encode_to_vec().into(),
-    };
-    let transaction = Transaction { actions: vec![action] };
-    let payload =
-        Payload { header: Some(opened.header.clone()), data: transaction.encode_to_vec().into() };
-    payload.encode_to_vec().into()
+    let action = nested::Action { header: opened.header.signature_header.clone(), payload: action };
+    let data = nested::Transaction { action };
+    nested::Payload { header: opened.header.clone(), data }.encode_to_vec().into()
 }
 
 /// What an endorser signs: the answer to one proposal.
@@ -150,11 +146,8 @@ pub fn response_payload(
         response: Some(response),
         chaincode_id: Some(chaincode),
     };
-    let payload = ProposalResponsePayload {
-        proposal_hash: Bytes::copy_from_slice(proposal_hash),
-        extension: action.encode_to_vec().into(),
-    };
-    payload.encode_to_vec().into()
+    let proposal_hash = Bytes::copy_from_slice(proposal_hash);
+    nested::ResponsePayload { proposal_hash, extension: action }.encode_to_vec().into()
 }
 
 /// The bytes under an endorsement: the answer, then the endorser's serialised identity.
@@ -272,6 +265,14 @@ impl Opened {
     pub fn open_payload(payload: &Bytes) -> Result<Self, OpenError> {
         let envelope = envelope::Opened::open_payload(payload)?;
         let endorsed = Endorsed::open(envelope.header(), &envelope.payload.data)?;
+        let action = endorsed.action()?;
+        Ok(Self { envelope, endorsed, action })
+    }
+
+    /// The same for a transaction that a committer has found valid. Its proposal is not hashed again.
+    pub fn open_judged(payload: &Bytes) -> Result<Self, OpenError> {
+        let envelope = envelope::Opened::open_payload(payload)?;
+        let endorsed = Endorsed::open_judged(&envelope.payload.data)?;
         let action = endorsed.action()?;
         Ok(Self { envelope, endorsed, action })
     }

@@ -214,7 +214,7 @@ impl Ledger for OwnLedger {
             return None;
         }
         let payload = channel.envelope_at(status.block, status.tx).ok()??.payload;
-        let opened = transaction::Opened::open_payload(&payload).ok()?;
+        let opened = transaction::Opened::open_judged(&payload).ok()?;
         let event = opened.event().ok()?;
         Some(Committed { creator: opened.envelope.signature_header.creator, event })
     }

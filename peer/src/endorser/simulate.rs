@@ -27,7 +27,7 @@ use crate::{
 /// A proposal that passed all checks.
 pub(super) struct Proposal {
     pub(super) channel: Option<Arc<Channel>>,
-    pub(super) opened: Opened,
+    pub(super) opened: Arc<Opened>,
     pub(super) signed: SignedProposal,
     pub(super) identity: Arc<Identity>,
     pub(super) purpose: Purpose,
@@ -173,7 +173,7 @@ async fn run(
 /// | 500 and above | any | response, payload; no endorsement |
 /// | any | none | response |
 /// | 400 to 499 | some | response |
-/// | below 400 | some | response, payload, endorsement |
+/// | below 400 | some | response; payload and endorsement unless it is only evaluated |
 fn answer(
     peer: &Peer,
     proposal: &Proposal,
@@ -185,16 +185,13 @@ fn answer(
     let chaincode_id =
         ChaincodeId { name: proposal.opened.chaincode.clone(), version, path: String::new() };
     let status = response.status;
-    let payload = transaction::response_payload(
-        &proposal.opened.hash,
-        results,
-        event.as_ref(),
-        response.clone(),
-        chaincode_id,
-    );
-    let mut answer = ProposalResponse { response: Some(response), ..ProposalResponse::default() };
+    let answer =
+        ProposalResponse { response: Some(response.clone()), ..ProposalResponse::default() };
+    let hash = &proposal.opened.hash;
+    let payload =
+        || transaction::response_payload(hash, results, event.as_ref(), response, chaincode_id);
     if status >= 500 {
-        return Ok(ProposalResponse { payload, interest, ..answer });
+        return Ok(ProposalResponse { payload: payload(), interest, ..answer });
     }
     let Some(channel) = &proposal.channel else { return Ok(answer) };
     if status >= 400 {
@@ -202,10 +199,12 @@ fn answer(
         peer.config().metrics.endorser.endorsement_failures.with_label_values(&labels).inc();
         return Ok(answer);
     }
-    if proposal.purpose == Purpose::Endorse {
-        answer.endorsement = Some(endorse(peer, channel, &payload)?);
+    if proposal.purpose == Purpose::Evaluate {
+        return Ok(answer);
     }
-    Ok(ProposalResponse { version: 1, payload, interest, ..answer })
+    let payload = payload();
+    let endorsement = Some(endorse(peer, channel, &payload)?);
+    Ok(ProposalResponse { version: 1, payload, endorsement, interest, ..answer })
 }
 
 fn endorse(peer: &Peer, channel: &Channel, payload: &Bytes) -> Result<Endorsement, String> {

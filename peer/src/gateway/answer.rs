@@ -52,7 +52,7 @@ pub(super) fn judged(response: ProposalResponse) -> Result<ProposalResponse, Fai
 pub(super) fn result(response: &ProposalResponse) -> Option<Bytes> {
     let payload = ProposalResponsePayload::decode(response.payload.clone()).ok()?;
     let action = ChaincodeAction::decode(payload.extension).ok()?;
-    Some(action.response.unwrap_or_default().payload)
+    Some(action.response?.payload)
 }
 
 // === impl Failure ===

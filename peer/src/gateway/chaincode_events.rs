@@ -192,7 +192,7 @@ fn path(peer: &Peer, chaincode: &str) -> ReadPath {
 /// The ids of a block's valid transactions that set an event and that the reader is party to.
 fn party_to(standing: &Standing, committed: &CommittedBlock) -> BTreeSet<String> {
     let own = |raw: &Bytes| {
-        let opened = transaction::Opened::open_payload(&open_envelope(raw).ok()?.payload).ok()?;
+        let opened = transaction::Opened::open_judged(&open_envelope(raw).ok()?.payload).ok()?;
         let event = opened.event().ok()??;
         standing.is_party(&opened, &event.event_name).then_some(event.tx_id)
     };

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use carecord_proto::proposal::Opened;
 use carecord_proto::protos::{ProposalResponse, SignedProposal};
 use rand::seq::SliceRandom;
 
@@ -87,14 +88,25 @@ impl Endorser {
     }
 
     /// Has a proposal processed, within the time for one endorsement.
-    pub(super) async fn propose(
+    pub(super) fn propose(
         &self,
         peer: &Peer,
         signed: &SignedProposal,
         purpose: Purpose,
+    ) -> impl Future<Output = Result<ProposalResponse, Failure>> {
+        self.propose_opened(peer, signed, None, purpose)
+    }
+
+    /// The same for a caller that may have `opened` it. This peer's endorser then does not hash it again.
+    pub(super) async fn propose_opened(
+        &self,
+        peer: &Peer,
+        signed: &SignedProposal,
+        opened: Option<&Arc<Opened>>,
+        purpose: Purpose,
     ) -> Result<ProposalResponse, Failure> {
         let limit = peer.config().timeouts.endorsement;
-        let answer = tokio::time::timeout(limit, self.ask(signed.clone(), purpose)).await;
+        let answer = tokio::time::timeout(limit, self.ask(signed.clone(), opened, purpose)).await;
         let answer = answer.unwrap_or_else(|_| {
             // As in Fabric a call that took too long is not repeated: it would cost the next peer as much.
             let late = "rpc error: code = DeadlineExceeded desc = context deadline exceeded";
@@ -112,10 +124,11 @@ impl Endorser {
     async fn ask(
         &self,
         signed: SignedProposal,
+        opened: Option<&Arc<Opened>>,
         purpose: Purpose,
     ) -> Result<ProposalResponse, Failure> {
         match self {
-            Self::Own(peer) => Ok(endorser::process(peer, signed, purpose).await?),
+            Self::Own(peer) => Ok(endorser::process(peer, signed, opened, purpose).await?),
             Self::Remote(remote) => {
                 // Over the wire an error comes without response, so Fabric's gateway takes the peer for unreachable.
                 let answer = remote.propose(signed).await;

@@ -153,8 +153,10 @@ fn of_proposal(
     signed: &SignedProposal,
 ) -> Option<(String, SignedData)> {
     check_name(peer, channel)?;
-    let opened = proposal::Opened::open(signed).ok()?;
-    if opened.channel_id() != channel || !peer.application().owns_chaincode(&opened.chaincode) {
+    let opened = proposal::Headers::open(signed).ok()?;
+    if opened.channel_header.channel_id != channel
+        || !peer.application().owns_chaincode(&opened.chaincode)
+    {
         return None;
     }
     let (data, signature) = (signed.proposal_bytes.clone(), signed.signature.clone());

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use carecord_comm::{Connection, Reservations};
 use carecord_msp::Identity;
 use carecord_proto::gateway::{EndorseRequest, EvaluateRequest};
-use carecord_proto::proposal::Opened;
+use carecord_proto::proposal::Headers;
 use carecord_proto::protos::SignedProposal;
 use parking_lot::Mutex;
 use prost::Message;
@@ -67,8 +67,9 @@ pub(super) fn attribute(
 }
 
 fn creator(peer: &Peer, signed: &SignedProposal) -> Option<Arc<Identity>> {
-    let opened = Opened::open(signed).ok()?;
-    let (name, creator) = (opened.channel_id(), &opened.signature_header.creator);
+    let opened = Headers::open(signed).ok()?;
+    let (name, creator) =
+        (opened.channel_header.channel_id.as_str(), &opened.signature_header.creator);
     let channel = peer.channel(homes::parent(peer, name).unwrap_or(name))?;
     channel.bundle().msps().identity(creator).ok()
 }
