@@ -173,8 +173,10 @@ impl Stream {
     }
 }
 
-/// Reads in place: a block that was just made lies in the page cache.
 async fn read(channel: &ChannelHandle, number: u64) -> Result<Bytes, End> {
+    if let Some(block) = channel.log().block_in_memory(number) {
+        return Ok(block);
+    }
     let log = Arc::clone(channel.log());
     match tokio::task::spawn_blocking(move || log.block(number)).await {
         Ok(Ok(Some(block))) => Ok(block),

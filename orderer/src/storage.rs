@@ -14,6 +14,7 @@ use bytes::Bytes;
 use carecord_blocks::record_log::{Checkpoints, Options, Positions};
 use carecord_blocks::storage::{Disk, Storage};
 use carecord_blocks::{Record as Stored, RecordLog, RecordReader};
+use carecord_consensus::limits::WINDOW_BYTES;
 use carecord_consensus::{LogEntry, LogReadError, LogReader, Record, Replay, Restored};
 use carecord_proto::block;
 use carecord_proto::common::{Block, BlockMetadataIndex};
@@ -38,6 +39,8 @@ pub(crate) const LABEL: [u8; 4] = *b"ORDR";
 pub(crate) struct Log {
     reader: RecordReader,
     blocks: Arc<Positions>,
+    /// The last committed block, which every peer asks for. It shares its memory with Raft's window.
+    newest: RwLock<Option<(u64, Bytes)>>,
     places: Arc<RwLock<Places>>,
 }
 
@@ -104,7 +107,12 @@ pub(crate) fn open_on(log: RecordLog, checkpoints: Checkpoints) -> Result<Opened
     places.verified_blocks = replay.as_ref().map_or(0, Replay::height);
     let places = Arc::new(RwLock::new(places));
     Ok(Opened {
-        log: Arc::new(Log { reader: log.reader(), blocks, places: Arc::clone(&places) }),
+        log: Arc::new(Log {
+            reader: log.reader(),
+            blocks,
+            newest: RwLock::default(),
+            places: Arc::clone(&places),
+        }),
         restored: replay.clone().map(Replay::finish),
         appender: Appender { log, checkpoints, replay: replay.map(Box::new), places },
     })
@@ -164,6 +172,15 @@ impl Appender {
 // === impl Log ===
 
 impl Log {
+    pub(crate) fn keep_newest(&self, number: u64, bytes: Bytes) {
+        *self.newest.write() = (bytes.len() <= WINDOW_BYTES).then_some((number, bytes));
+    }
+
+    /// A committed block that needs neither reading nor decompressing.
+    pub(crate) fn block_in_memory(&self, number: u64) -> Option<Bytes> {
+        self.newest.read().as_ref().filter(|it| it.0 == number).map(|it| it.1.clone())
+    }
+
     /// The core has verified the committed blocks below this height.
     pub(crate) fn note_verified(&self, height: u64) {
         self.places.write().verified_blocks = height;

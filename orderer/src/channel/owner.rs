@@ -224,7 +224,9 @@ impl<'a> Owner<'a> {
                 self.pacer.on_cut(header.clone(), Instant::now());
                 self.sign_or_keep(signing::Unsigned { token, metadata_value, header });
             }
-            Effect::Commit { block, is_config, .. } => self.committed(&block, is_config),
+            Effect::Commit { block, encoded, is_config } => {
+                self.committed(&block, encoded, is_config)
+            }
             Effect::CaughtUp { number, config_changed } => self.caught_up(number, config_changed),
             Effect::Reply { id, status, info } => {
                 if status != Status::Success {

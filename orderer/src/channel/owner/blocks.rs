@@ -29,7 +29,7 @@ impl Owner<'_> {
         Ok(MetadataSignature { signature_header, signature, identifier_header: Bytes::new() })
     }
 
-    pub(super) fn committed(&mut self, block: &Block, is_config: bool) {
+    pub(super) fn committed(&mut self, block: &Block, encoded: Bytes, is_config: bool) {
         let number = block.header.as_ref().map_or(0, |header| header.number);
         if is_config && let Err(error) = self.reconfigure(block) {
             return self.halted(format!("configuration block {number}: {error}"));
@@ -37,6 +37,7 @@ impl Owner<'_> {
         if let Err(error) = self.start.shared.confirm_data() {
             tracing::warn!(channel = self.start.shared.name, %error, "the mark of new data stays");
         }
+        self.start.shared.log.keep_newest(number, encoded);
         self.publish(number);
         let header = block.header.as_ref().map(header_bytes).unwrap_or_default();
         let pause = self.pacer.on_commit(&header, &self.start.host.busy, Instant::now());
