@@ -9,14 +9,17 @@ mod health;
 mod limit;
 mod load;
 mod submit;
+mod target;
 
 pub use cost::stored_bytes;
 pub use evaluate::evaluate;
+pub(crate) use evaluate::{read_built_in, read_written};
 pub use health::{HealthReport, health};
 pub(crate) use health::{HomesReport, health_run};
 pub use limit::verify_us;
 pub use submit::submit;
-pub(crate) use submit::{Writes, write};
+pub(crate) use submit::{Call, Writes, write};
+pub(crate) use target::Target;
 
 use std::collections::BTreeMap;
 

@@ -2,6 +2,7 @@
 //!
 //! Place in the flow: they are derived from `network.json`, and rewritten whenever nodes or roots change.
 
+pub(crate) mod read;
 mod yaml;
 
 use carecord_ca::layout::full_node_name;

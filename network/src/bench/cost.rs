@@ -45,10 +45,14 @@ pub(super) struct Spent {
     pub(super) fsyncs: BTreeMap<String, u64>,
 }
 
+/// Looks at this process alone.
+pub(super) fn of_client() -> Snapshot {
+    Snapshot { cpu: [(CLIENT.to_owned(), own_cpu())].into(), ..Snapshot::default() }
+}
+
 /// Looks at all nodes of the network and at this process.
 pub(super) fn snapshot(file: &NetworkFile) -> Snapshot {
-    let mut snapshot = Snapshot::default();
-    snapshot.cpu.insert(CLIENT.to_owned(), own_cpu());
+    let mut snapshot = of_client();
     for node in &file.nodes {
         if let Some(cpu) = Process::of_file(&node.pid_file).and_then(Process::cpu) {
             snapshot.cpu.insert(node.name.clone(), cpu);

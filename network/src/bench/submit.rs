@@ -1,22 +1,29 @@
 //! Submitting transactions with unique keys.
 
 use bytes::Bytes;
-use carecord_sdk::{Contract, Error};
+use carecord_sdk::{Contract, ProposalBuilder};
 use rand::Rng;
 use rand::distr::Alphanumeric;
 
 use super::load::End;
-use super::{Plan, Report, SUBMIT, cost, load};
+use super::{Plan, Report, SUBMIT, Target, load};
 use crate::error::Outcome;
 use crate::session::Session;
+
+/// The function of another chaincode that writes one key.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Call<'a> {
+    pub(crate) function: &'a str,
+    /// `KEY` stands for the key, and `VALUE` for a random text.
+    pub(crate) arguments: &'a [String],
+}
 
 /// What each transaction writes, and how.
 #[derive(Debug, Default)]
 pub(crate) struct Writes<'a> {
     pub(crate) value_bytes: usize,
     pub(crate) collection: Option<&'a str>,
-    /// Another chaincode, and its function that takes a key and a text.
-    pub(crate) call: Option<(&'a str, &'a str)>,
+    pub(crate) call: Option<Call<'a>>,
     /// Whether refused callers ignore the retry delay.
     pub(crate) retry_at_once: bool,
 }
@@ -30,47 +37,56 @@ pub async fn submit(
     value_bytes: usize,
     collection: Option<&str>,
 ) -> Outcome<Report> {
-    write(session, plan, &Writes { value_bytes, collection, ..Writes::default() }).await
+    let writes = Writes { value_bytes, collection, ..Writes::default() };
+    Ok(write(&Target::network(session, plan)?, plan, &writes).await)
 }
 
-pub(crate) async fn write(session: &Session, plan: &Plan, writes: &Writes<'_>) -> Outcome<Report> {
-    let (chaincode, function) = writes.call.unwrap_or((load::CHAINCODE, "put"));
-    let clients = load::clients(session, plan)?;
-    let clients = Vec::from_iter(clients.iter().map(|it| it.network().contract(chaincode)));
-    // Keys are unique over runs, so that no run conflicts with one before.
-    let run = rand::random::<u64>();
-    let before = cost::snapshot(session.file());
-    let tally = load::run(plan.in_flight, plan.seconds, |number| {
-        let contract = &clients[number as usize % clients.len()];
-        async move {
-            let sent = writes.send(contract, function, format!("{run:016x}-{number}").into()).await;
-            match sent {
-                Err(error) if writes.retry_at_once && load::retry_delay(&error).is_some() => {
-                    Ok(End::TurnedAway)
-                }
-                sent => sent.map(|()| End::Done),
+pub(crate) async fn write(target: &Target<'_>, plan: &Plan, writes: &Writes<'_>) -> Report {
+    let (key, before) = (&unique_keys(), target.cost());
+    let tally = load::run(plan.in_flight, plan.seconds, |number| async move {
+        match target.commit(writes.proposal(target.client(number), key(number))).await {
+            Err(error) if writes.retry_at_once && load::retry_delay(&error).is_some() => {
+                Ok(End::TurnedAway)
             }
+            sent => sent,
         }
     })
     .await;
-    let spent = before.until(&cost::snapshot(session.file()));
-    Ok(Report::new(SUBMIT, plan, tally, spent))
+    Report::new(SUBMIT, plan, tally, before.until(&target.cost()))
+}
+
+/// Keys by number, which no earlier run has used.
+pub(super) fn unique_keys() -> impl Fn(u64) -> String {
+    let run = rand::random::<u64>();
+    move |number| format!("{run:016x}-{number}")
 }
 
 impl Writes<'_> {
-    async fn send(&self, contract: &Contract, function: &str, key: Bytes) -> Result<(), Error> {
+    fn proposal(&self, contract: &Contract, key: String) -> ProposalBuilder {
+        if let Some(call) = self.call {
+            return call.proposal(contract, &key, self.value_bytes);
+        }
+        let value: Bytes = rand::random_iter::<u8>().take(self.value_bytes).collect();
         let Some(collection) = self.collection else {
-            return contract.submit(function, [key, self.value()]).await.map(drop);
+            return contract.proposal("put").arguments([key.into(), value]);
         };
         let proposal = contract.proposal("putPrivate").arguments([collection.to_owned()]);
-        let proposal = proposal.transient("key", key).transient("value", self.value());
-        proposal.build()?.endorse().await?.commit().await.map(drop)
+        proposal.transient("key", key).transient("value", value)
     }
+}
 
-    fn value(&self) -> Bytes {
-        match self.call {
-            Some(_) => rand::rng().sample_iter(Alphanumeric).take(self.value_bytes).collect(),
-            None => rand::random_iter::<u8>().take(self.value_bytes).collect(),
-        }
+impl Call<'_> {
+    pub(super) fn proposal(
+        self,
+        contract: &Contract,
+        key: &str,
+        value_bytes: usize,
+    ) -> ProposalBuilder {
+        let argument = |word: &String| match word.as_str() {
+            "KEY" => Bytes::from(key.to_owned()),
+            "VALUE" => rand::rng().sample_iter(Alphanumeric).take(value_bytes).collect(),
+            _ => word.clone().into(),
+        };
+        contract.proposal(self.function).arguments(self.arguments.iter().map(argument))
     }
 }

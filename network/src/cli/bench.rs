@@ -1,14 +1,16 @@
 //! `carecord bench`.
 
+mod clients;
+
 use clap::{Args, Subcommand};
 use serde::Serialize;
 
-use crate::bench::{self, HealthReport, HomesReport, Plan, Report, Writes};
+use crate::bench::{self, Call, HealthReport, HomesReport, Plan, Report, Target, Writes};
 use crate::cli::target::Chain;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::output::{Output, table};
-use crate::session::Session;
+use clients::Clients;
 
 /// More calls than this under way measure queues, not the network.
 const IN_FLIGHT_MAX: usize = 100_000;
@@ -44,9 +46,18 @@ pub(super) enum Bench {
         /// Call this chaincode instead of the built-in one.
         #[arg(long, value_name = "NAME", requires = "function", conflicts_with = "private")]
         chaincode: Option<String>,
-        /// Its function. The arguments are a unique key and a random text.
+        /// Its function that writes a key.
         #[arg(long, value_name = "NAME", requires = "chaincode")]
         function: Option<String>,
+        /// Arguments of the function that writes. KEY stands for a unique key, and VALUE for a random text.
+        #[arg(
+            long,
+            value_name = "LIST",
+            value_delimiter = ',',
+            default_value = "KEY,VALUE",
+            requires = "chaincode"
+        )]
+        arguments: Vec<String>,
         /// Ignore the retry delay of an overloaded gateway, as callers of Fabric's SDKs do.
         #[arg(long)]
         retry_at_once: bool,
@@ -60,6 +71,24 @@ pub(super) enum Bench {
         /// Number of keys to read from. Missing keys are written first.
         #[arg(long, default_value_t = 100_000, value_name = "N")]
         keys: u64,
+        /// Call this chaincode instead of the built-in one. Each run writes new keys, one per transaction.
+        #[arg(long, value_name = "NAME", requires_all = ["function", "write_function"])]
+        chaincode: Option<String>,
+        /// Its function that reads a key.
+        #[arg(long, value_name = "NAME", requires = "chaincode")]
+        function: Option<String>,
+        /// Its function that writes a key.
+        #[arg(long, value_name = "NAME", requires = "chaincode")]
+        write_function: Option<String>,
+        /// Arguments of the function that writes. KEY stands for a unique key, and VALUE for a random text.
+        #[arg(
+            long,
+            value_name = "LIST",
+            value_delimiter = ',',
+            default_value = "KEY,VALUE",
+            requires = "chaincode"
+        )]
+        arguments: Vec<String>,
     },
     /// Measure a health workload: record opens, consent grants and telemetry batches in equal parts.
     ///
@@ -90,13 +119,6 @@ pub(super) struct Load {
     seconds: u64,
 }
 
-#[derive(Debug, Clone, Copy, Args)]
-pub(super) struct Clients {
-    /// Use clients with every supported key type in turn, not only P-256.
-    #[arg(long)]
-    mixed_keys: bool,
-}
-
 // === impl Bench ===
 
 impl Bench {
@@ -104,7 +126,7 @@ impl Bench {
         if env!("CARECORD_PROFILE") == "debug" {
             output.warning("warning: this is not an optimised build, and runs several times slower; measure with the program of `make release`");
         }
-        let report = match self {
+        let (report, has_costs) = match self {
             Self::Submit {
                 load,
                 clients,
@@ -112,35 +134,52 @@ impl Bench {
                 private,
                 chaincode,
                 function,
+                arguments,
                 retry_at_once,
             } => {
-                let session = load.chain.open()?;
-                let plan = Plan { mixed_keys: clients.mixed_keys, ..load.plan(&session)? };
-                let (collection, call) =
-                    (private.as_deref(), chaincode.as_deref().zip(function.as_deref()));
-                let writes = Writes { value_bytes, collection, call, retry_at_once };
-                bench::write(&session, &plan, &writes).await?
+                let call =
+                    function.as_deref().map(|function| Call { function, arguments: &arguments });
+                let writes =
+                    Writes { value_bytes, collection: private.as_deref(), call, retry_at_once };
+                let run = async |target: &Target<'_>, plan: &Plan| {
+                    Ok(bench::write(target, plan, &writes).await)
+                };
+                clients.measure(&load, chaincode.as_deref(), run).await?
             }
-            Self::Evaluate { load, clients, keys } => {
-                let session = load.chain.open()?;
+            Self::Evaluate {
+                load,
+                clients,
+                keys,
+                chaincode,
+                function,
+                write_function,
+                arguments,
+            } => {
                 range("keys", keys, KEYS_MAX)?;
-                let plan = Plan { mixed_keys: clients.mixed_keys, ..load.plan(&session)? };
-                bench::evaluate(&session, &plan, keys, output).await?
+                let write = write_function
+                    .as_deref()
+                    .map(|function| Call { function, arguments: &arguments });
+                let calls = write.zip(function.as_deref());
+                let run = async |target: &Target<'_>, plan: &Plan| match calls {
+                    Some(calls) => bench::read_written(target, plan, keys, calls, output).await,
+                    None => bench::read_built_in(target, plan, keys, output).await,
+                };
+                clients.measure(&load, chaincode.as_deref(), run).await?
             }
             Self::Health { load, patients, calls } => {
                 let session = load.chain.open()?;
                 range("patients", patients, PATIENTS_MAX)?;
-                let plan = load.plan(&session)?;
+                let plan = load.plan(load.chain.channel(&session)?)?;
                 range("calls", calls.unwrap_or(1), CALLS_MAX)?;
                 let run = bench::health_run(&session, &plan, patients as usize, calls, output);
                 let (report, homes) = Box::pin(run).await?;
                 output.result(&HealthResult { report: &report, homes: homes.as_ref() }, || {
-                    format!("{}\n{}", people(&report.load), town(&report))
+                    format!("{}\n{}", people(&report.load, true), town(&report))
                 });
                 return answered(&report.load);
             }
         };
-        output.result(&report, || people(&report));
+        output.result(&report, || people(&report, has_costs));
         answered(&report)
     }
 }
@@ -156,11 +195,11 @@ fn answered(report: &Report) -> Outcome<()> {
 // === impl Load ===
 
 impl Load {
-    fn plan(&self, session: &Session) -> Outcome<Plan> {
+    fn plan(&self, channel: &str) -> Outcome<Plan> {
         range("in-flight", self.in_flight as u64, IN_FLIGHT_MAX as u64)?;
         range("seconds", self.seconds, SECONDS_MAX)?;
         Ok(Plan {
-            channel: self.chain.channel(session)?.to_owned(),
+            channel: channel.to_owned(),
             node: self.chain.node.clone(),
             in_flight: self.in_flight,
             seconds: self.seconds,
@@ -176,7 +215,7 @@ fn range(what: &str, value: u64, max: u64) -> Outcome<()> {
     Err(Failure::new(Code::Argument, format!("--{what} is {value}, but must be 1 to {max}")))
 }
 
-fn people(report: &Report) -> String {
+fn people(report: &Report, has_costs: bool) -> String {
     let rows = [
         ["per second".to_owned(), format!("{:.1}", report.committed_per_second)],
         ["answered".to_owned(), report.committed.to_string()],
@@ -189,6 +228,8 @@ fn people(report: &Report) -> String {
                 report.p50_ms, report.p95_ms, report.p99_ms, report.max_ms
             ),
         ],
+    ];
+    let costs = [
         ["CPU".to_owned(), format!("{:.2} ms per transaction", report.cpu_ms_per_tx)],
         ["disk".to_owned(), format!("{:.0} bytes per transaction", report.disk_bytes_per_tx)],
         [
@@ -198,8 +239,9 @@ fn people(report: &Report) -> String {
                 report.share_of_limit, report.verify_us, report.cores
             ),
         ],
-        ["errors".to_owned(), report.errors.to_string()],
     ];
+    let rows = rows.into_iter().chain(costs.into_iter().filter(|_| has_costs));
+    let rows = rows.chain([["errors".to_owned(), report.errors.to_string()]]);
     let errors: String =
         report.error_kinds.iter().map(|(kind, times)| format!("\n  {times} × {kind}")).collect();
     format!("{}{errors}", table([report.kind, ""], rows))

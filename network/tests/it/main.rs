@@ -4,6 +4,7 @@
 
 mod administrators;
 mod archive;
+mod bench;
 mod ca;
 mod call_options;
 mod chaincode;

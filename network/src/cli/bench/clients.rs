@@ -1,0 +1,75 @@
+//! As whom a benchmark calls, and which gateway.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use carecord_comm::{ClientTls, Endpoint, TlsIdentity, dial};
+use carecord_msp::keystore::load_signing_identity;
+use carecord_sdk::Gateway;
+use clap::Args;
+
+use super::Load;
+use crate::bench::{Plan, Report, Target};
+use crate::connection_profile::read::gateway_peer;
+use crate::error::Outcome;
+use crate::session::unusable;
+use crate::state::read_text;
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Clients {
+    /// Use clients with every supported key type in turn, not only P-256.
+    #[arg(long, conflicts_with = "profile")]
+    mixed_keys: bool,
+    /// Call a Fabric or Carecord gateway from this JSON connection profile, with Fabric's standard calls. Needs no network directory.
+    #[arg(long, value_name = "FILE", requires_all = ["msp", "channel"])]
+    profile: Option<PathBuf>,
+    /// MSP directory of the user who calls that gateway.
+    #[arg(long, value_name = "DIR", requires = "profile")]
+    msp: Option<PathBuf>,
+    /// Directory with client.crt and client.key, if that gateway requires mutual TLS.
+    #[arg(long, value_name = "DIR", requires = "profile")]
+    client_tls: Option<PathBuf>,
+}
+
+impl Clients {
+    /// Connects, and runs a measurement. Returns its report, and whether that includes the nodes' costs.
+    pub(super) async fn measure(
+        &self,
+        load: &Load,
+        chaincode: Option<&str>,
+        run: impl AsyncFnOnce(&Target<'_>, &Plan) -> Outcome<Report>,
+    ) -> Outcome<(Report, bool)> {
+        let (session, plan);
+        let mut target = if let (Some(profile), Some(msp), Some(channel)) =
+            (&self.profile, &self.msp, &load.chain.channel)
+        {
+            plan = load.plan(channel)?;
+            Target::gateway(self.gateway(profile, msp, plan.node.as_deref())?, &plan)
+        } else {
+            session = load.chain.open()?;
+            plan =
+                Plan { mixed_keys: self.mixed_keys, ..load.plan(load.chain.channel(&session)?)? };
+            Target::network(&session, &plan)?
+        };
+        if let Some(name) = chaincode {
+            target.use_chaincode(name);
+        }
+        Ok((Box::pin(run(&target, &plan)).await?, self.profile.is_none()))
+    }
+
+    fn gateway(&self, profile: &Path, msp: &Path, node: Option<&str>) -> Outcome<Gateway> {
+        let peer = gateway_peer(profile, node)?;
+        let signer = load_signing_identity(msp, &peer.msp_id).map_err(|it| unusable(msp, it))?;
+        let identity = self.client_tls.as_deref().map(tls_identity).transpose()?;
+        let tls = peer.tls_roots.map(|roots| ClientTls::new(&roots, identity)).transpose();
+        let channel = tls.and_then(|tls| {
+            dial(&Endpoint { address: peer.url, tls, server_name: peer.server_name })
+        });
+        Ok(Gateway::new(channel.map_err(|it| unusable(profile, it))?, Arc::new(signer)))
+    }
+}
+
+fn tls_identity(dir: &Path) -> Outcome<TlsIdentity> {
+    let (chain, key) = (read_text(&dir.join("client.crt"))?, read_text(&dir.join("client.key"))?);
+    TlsIdentity::from_pem(chain.as_bytes(), key.as_bytes()).map_err(|it| unusable(dir, it))
+}

@@ -1,0 +1,21 @@
+//! `carecord bench` with a connection profile.
+
+use crate::support::Running;
+
+#[test]
+fn a_gateway_is_measured_from_its_connection_profile() {
+    let network = Running::up("bench.toml");
+    let own = format!("{}/organizations/peerOrganizations/hospital-a.carecord.test", network.dir());
+    let user = format!("{own}/users/client-a@hospital-a.carecord.test");
+    let gateway = format!(
+        "--profile {own}/connection-hospitala.json --msp {user}/msp --client-tls {user}/tls -C care --seconds 1 --in-flight 1"
+    );
+    let reads = "evaluate --keys 3 --chaincode bench --function get --write-function put";
+    for load in ["submit", reads] {
+        let report = network.run(&format!("bench {load} {gateway}"));
+        assert!(report["committed"].as_u64() > Some(0) && report["errors"] == 0, "{report}");
+        assert_eq!(report["cpu_seconds"].as_object().unwrap().len(), 1, "only the client's");
+    }
+    let said = network.attempt(&format!("bench {reads} --arguments KEY {gateway}")).unwrap_err();
+    assert!(said.contains("3 of 3 writes of keys failed"), "{said}");
+}
