@@ -1,17 +1,18 @@
-//! Group `speed`: each figure is a ratio to the server build of 0.2.0, as the median of alternating rounds.
+//! Group `speed`: each figure is a ratio to the server build of an earlier release, as the median of alternating rounds.
 
 mod round;
 
 use carecord::error::Outcome;
 
-use super::released::program_of;
+use super::released::{PREVIOUS, program_of};
 use crate::program::Program;
 use crate::suite::sources;
 use crate::{Check, Context, Finding};
 use Bound::{AtLeast, AtMost};
 use round::{Load, PATIENCE, Round};
 
-const BASELINE: &str = "145e6ad";
+/// The release with which throughput, storage and memory are compared.
+const BASELINE: &str = "6a5fa75";
 const ROUNDS: usize = 5;
 const OVERLOAD_CALLERS: usize = 4_096;
 /// The best throughput is that of one of these numbers of callers.
@@ -26,7 +27,7 @@ enum Bound {
 /// A figure's unit, how it is read from a round, and the bound of its ratio.
 type Goal = (&'static str, fn(&Round) -> f64, Bound);
 
-const STORED: Goal = ("bytes stored per transaction", |it| it.bytes_per_tx, AtMost(0.33));
+const STORED: Goal = ("bytes stored per transaction", |it| it.bytes_per_tx, AtMost(1.0));
 const IDLE: Goal = ("MiB idle", |it| it.idle_mib, AtMost(1.0));
 const LOADED: Goal = ("MiB under load", |it| it.loaded_mib, AtMost(1.0));
 const LATENCY: Goal = ("ms", |it| it.report.p50_ms, AtMost(0.6));
@@ -39,32 +40,39 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "speed-writes",
         group: "speed",
-        goal: "Writes of 100 random bytes reach 1.25 times the throughput of 0.2.0, with at most 0.33 of its storage and no more memory",
-        work: |it| Box::pin(compare(it, Load::Writes(256), vec![rate(1.25), STORED, IDLE, LOADED])),
+        goal: "With Fabric's standard calls, writes of 100 random bytes reach 1.4 times the throughput of 6a5fa75, with no more storage or memory",
+        work: |it| {
+            Box::pin(compare(
+                it,
+                BASELINE,
+                Load::StandardWrites,
+                vec![rate(1.4), STORED, IDLE, LOADED],
+            ))
+        },
     },
     Check {
         name: "speed-health",
         group: "speed",
-        goal: "The health workload reaches 1.5 times the throughput of 0.2.0, with at most 0.33 of its storage and no more memory",
-        work: |it| Box::pin(compare(it, Load::Health, vec![rate(1.5), STORED, LOADED])),
+        goal: "The health workload on home channels reaches 1.4 times the throughput of 6a5fa75, with no more storage or memory",
+        work: |it| Box::pin(compare(it, BASELINE, Load::Health, vec![rate(1.4), STORED, LOADED])),
     },
     Check {
         name: "speed-service",
         group: "speed",
-        goal: "Writes through a chaincode service reach 1.3 times the throughput of 0.2.0",
-        work: |it| Box::pin(compare(it, Load::Service, vec![rate(1.3)])),
+        goal: "With Fabric's standard calls, writes through a chaincode service reach 1.3 times the throughput of 6a5fa75",
+        work: |it| Box::pin(compare(it, BASELINE, Load::ServiceWrites, vec![rate(1.3)])),
     },
     Check {
         name: "speed-evaluations",
         group: "speed",
-        goal: "Evaluations reach 1.2 times the throughput of 0.2.0",
-        work: |it| Box::pin(compare(it, Load::Evaluations, vec![rate(1.2)])),
+        goal: "Queries through a chaincode service reach 1.2 times the throughput of 6a5fa75",
+        work: |it| Box::pin(compare(it, BASELINE, Load::ServiceQueries, vec![rate(1.2)])),
     },
     Check {
         name: "speed-latency",
         group: "speed",
         goal: "With one transaction in flight, the median latency is at most 0.6 of that of 0.2.0",
-        work: |it| Box::pin(compare(it, Load::Writes(1), vec![LATENCY])),
+        work: |it| Box::pin(compare(it, PREVIOUS, Load::Writes(1), vec![LATENCY])),
     },
     Check {
         name: "speed-overload",
@@ -82,12 +90,17 @@ pub(super) const CHECKS: &[Check] = &[
         name: "speed-first-build",
         group: "speed",
         goal: "`make demo` from an empty cache takes at most 0.8 of the CPU time of 0.2.0",
-        work: |it| Box::pin(super::clean_clone::first_run(it, BASELINE, 0.8)),
+        work: |it| Box::pin(super::clean_clone::first_run(it, PREVIOUS, 0.8)),
     },
 ];
 
-async fn compare(context: &Context, load: Load, goals: Vec<Goal>) -> Outcome<Finding> {
-    let programs = [program_of(context, BASELINE).await?, context.binary.clone()];
+async fn compare(
+    context: &Context,
+    baseline: &str,
+    load: Load,
+    goals: Vec<Goal>,
+) -> Outcome<Finding> {
+    let programs = [program_of(context, baseline).await?, context.binary.clone()];
     let mut rounds = [Vec::new(), Vec::new()];
     for number in 0..context.scaled(ROUNDS, 1) {
         for side in [number % 2, 1 - number % 2] {

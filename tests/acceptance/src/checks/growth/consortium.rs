@@ -1,5 +1,10 @@
 //! Topologies of any number of hospitals, of which a majority must endorse.
 
+use carecord::error::Outcome;
+
+use crate::trial::Trial;
+use crate::{Context, homes};
+
 /// A user of the first hospital.
 pub(super) const USER: &str = "client";
 
@@ -18,6 +23,16 @@ pub(super) fn health_topology(hospitals: usize) -> String {
     let mut text = with_chaincode(hospitals, 0, "health");
     text.extend((0..hospitals).map(hospital).map(registrar));
     text
+}
+
+/// Starts that network. Each hospital has a home channel, and the next two are its witnesses.
+pub(crate) async fn with_homes(context: &Context, name: &str, hospitals: usize) -> Outcome<Trial> {
+    let mut trial = Trial::without_homes(context, name, &health_topology(hospitals)).await?;
+    for number in 0..hospitals {
+        let [own, one, other] = [0, 1, 2].map(|step| hospital((number + step) % hospitals));
+        homes::open(&mut trial, &own, [&one, &other]).await?;
+    }
+    Ok(trial)
 }
 
 pub(super) fn hospital(number: usize) -> String {

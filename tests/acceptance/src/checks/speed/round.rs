@@ -1,4 +1,4 @@
-//! One measurement, on a new network of three orderers and two endorsing peers.
+//! One measurement, on a new network of three orderers and two endorsing peers. The health workload has four hospitals with home channels.
 
 use std::path::Path;
 use std::time::Duration;
@@ -10,11 +10,19 @@ use serde_json::Value;
 
 use crate::Context;
 use crate::checks::bench::{self, Report};
+use crate::checks::growth::consortium::with_homes;
 use crate::program::{Program, Started};
-use crate::trial::{BENCH, Trial};
+use crate::trial::{BENCH, CHANNEL, Trial};
 
 pub(super) const PATIENCE: Duration = Duration::from_secs(120);
+/// Setting up the health workload takes most of it.
+const RUN_TIMEOUT: Duration = Duration::from_secs(1_200);
 const SECONDS: usize = 10;
+const HOSPITALS: usize = 4;
+const PATIENTS: usize = 1_000;
+/// Both sides make the same number of health calls, so that their storage can be compared.
+const HEALTH_CALLS: usize = 10_000;
+const KEYS: usize = 10_000;
 /// The time between two measurements of memory.
 const SAMPLE: Duration = Duration::from_secs(2);
 const MIB: f64 = (1 << 20) as f64;
@@ -24,14 +32,16 @@ pub(super) enum Load {
     /// By so many callers, who retry at once after a refusal.
     Writes(usize),
     Health,
-    Service,
-    Evaluations,
+    /// This and the next two use Fabric's standard calls, from a connection profile.
+    StandardWrites,
+    ServiceWrites,
+    ServiceQueries,
 }
 
 #[derive(Serialize)]
 pub(super) struct Round {
     pub(super) report: Report,
-    /// Everything in the stopped nodes' data directories, divided by the valid transactions in the chain.
+    /// Everything in the stopped nodes' data directories, divided by the valid transactions in the chain or by the health calls.
     pub(super) bytes_per_tx: f64,
     /// The proportional set size of all nodes.
     pub(super) idle_mib: f64,
@@ -40,25 +50,33 @@ pub(super) struct Round {
 
 impl Round {
     /// `program` runs the nodes. It also runs the health workload, whose client is a part of the product. For the other loads
-    /// both sides get today's client, because that of 0.2.0 writes only compressible values.
+    /// both sides get today's client.
     pub(super) async fn run(context: &Context, program: &Path, load: Load) -> Outcome<Self> {
         let side = Context { binary: program.to_owned(), ..context.clone() };
-        let nodes = Box::pin(Trial::up(&side, "speed", BENCH)).await?;
+        let nodes = match load {
+            Load::Health => Box::pin(with_homes(&side, "speed", HOSPITALS)).await?,
+            _ => Box::pin(Trial::up(&side, "speed", BENCH)).await?,
+        };
         let client = Trial::adopt(if load == Load::Health { &side } else { context }, nodes.dir())?;
         let _service = match load {
-            Load::Service => Some(start_service(context, &nodes).await?),
+            Load::ServiceWrites | Load::ServiceQueries => {
+                Some(start_service(context, &nodes).await?)
+            }
             _ => None,
         };
         tokio::time::sleep(SAMPLE).await;
         let (idle, mut loaded) = (nodes.pss_bytes()?, 0);
-        let mut running = Box::pin(load.apply(&client));
+        let mut running = Box::pin(load.apply(context, &client));
         let report = loop {
             match tokio::time::timeout(SAMPLE, &mut running).await {
                 Ok(report) => break report?,
                 Err(_) => loaded = nodes.pss_bytes()?.max(loaded),
             }
         };
-        let transactions = bench::valid_in_chain(&nodes, context).await?;
+        let transactions = match load {
+            Load::Health => health_calls(context) as u64,
+            _ => bench::valid_in_chain(&nodes, context).await?,
+        };
         nodes.run(&["network", "down"], PATIENCE).await?;
         let bytes: u64 =
             nodes.nodes().iter().map(|it| carecord::bench::stored_bytes(&it.data_dir)).sum();
@@ -73,15 +91,43 @@ impl Round {
 }
 
 impl Load {
-    async fn apply(self, client: &Trial) -> Outcome<Report> {
-        let (kind, in_flight, options): (_, _, &[&str]) = match self {
-            Self::Writes(callers) => ("submit", callers, &["--retry-at-once"]),
-            Self::Service => ("submit", 256, &["--chaincode", "assets", "--function", "Create"]),
-            Self::Health => ("health", 160, &[]),
-            Self::Evaluations => ("evaluate", 64, &["--keys", "10000"]),
-        };
-        bench::run(client, kind, in_flight, SECONDS, options).await
+    async fn apply(self, context: &Context, client: &Trial) -> Outcome<Report> {
+        let line = format!("bench {} -o json --quiet", self.options(context));
+        let mut command = client.carecord(&Vec::from_iter(line.split(' ')));
+        if !matches!(self, Self::Writes(_) | Self::Health) {
+            let own = client.dir().join("organizations/peerOrganizations/hospital-a.carecord.test");
+            command = command
+                .args(["--channel", CHANNEL, "--profile"])
+                .args([own.join("connection-hospitala.json")])
+                .args(["--msp"])
+                .args([own.join("users/client-a@hospital-a.carecord.test/msp")]);
+        }
+        serde_json::from_str(&command.succeed(RUN_TIMEOUT).await?.out)
+            .map_err(|error| Failure::new(Code::Short, format!("report of bench: {error}")))
     }
+
+    fn options(self, context: &Context) -> String {
+        let writes =
+            |callers| format!("submit --seconds {SECONDS} --in-flight {callers} --retry-at-once");
+        match self {
+            Self::Writes(callers) => writes(callers),
+            Self::StandardWrites => writes(256),
+            Self::ServiceWrites => writes(256) + " --chaincode assets --function Create",
+            Self::ServiceQueries => format!(
+                "evaluate --seconds {SECONDS} --in-flight 64 --keys {} --chaincode assets --function Read --write-function Create",
+                context.scaled(KEYS, 100)
+            ),
+            Self::Health => format!(
+                "health --in-flight 160 --patients {} --calls {}",
+                context.scaled(PATIENTS, 200),
+                health_calls(context)
+            ),
+        }
+    }
+}
+
+fn health_calls(context: &Context) -> usize {
+    context.scaled(HEALTH_CALLS, 500)
 }
 
 /// Deploys the chaincode template, whose `Create` reads one key and writes it.

@@ -9,9 +9,8 @@ use serde::{Deserialize, Serialize};
 
 use super::NAME;
 use crate::Context;
-use crate::checks::growth::consortium::{health_topology, hospital};
+use crate::checks::growth::consortium::with_homes;
 use crate::checks::growth::spent::Spent;
-use crate::trial::Trial;
 
 const TIMEOUT: Duration = Duration::from_secs(1_200);
 const IDLE: Duration = Duration::from_secs(5);
@@ -75,12 +74,7 @@ struct Ledgers {
 impl Run {
     pub(super) async fn measure(context: &Context, size: Size) -> Outcome<Self> {
         let Size { hospitals, patients, calls, in_flight } = size;
-        let trial = Trial::without_homes(context, NAME, &health_topology(hospitals)).await?;
-        for number in 0..hospitals {
-            let [own, one, other] = [0, 1, 2].map(|step| hospital((number + step) % hospitals));
-            let create = ["home", "create", &own, "--witness", &one, "--witness", &other];
-            trial.run(&create, TIMEOUT).await?;
-        }
+        let trial = with_homes(context, NAME, hospitals).await?;
         let before = Spent::so_far(&trial)?;
         tokio::time::sleep(IDLE).await;
         let idle_cores = before.since(&trial)?.seconds / IDLE.as_secs_f64();
