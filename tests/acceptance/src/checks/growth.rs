@@ -4,6 +4,7 @@ pub(super) mod consortium;
 pub(super) mod homes;
 mod large_files;
 mod many_records;
+mod old_ledger;
 mod organisations;
 mod overload;
 mod repair_idle;
@@ -40,6 +41,13 @@ pub(super) const CHECKS: &[Check] = &[
         goal: "With 100, 1,000 and 10,000 records and each command interrupted once, ten times as many records cost at most 12 \
                times as much. Revocation takes under 2 minutes, and lists are complete",
         work: |context| Box::pin(many_records::check(context)),
+    },
+    Check {
+        name: "old-ledger",
+        group: "growth",
+        goal: "With 2 million transactions, a peer and an orderer start in at most 1.5 times the time and memory that they need \
+               with 200,000",
+        work: |context| Box::pin(old_ledger::check(context)),
     },
     Check {
         name: "repair-idle",

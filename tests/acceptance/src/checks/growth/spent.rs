@@ -59,7 +59,7 @@ pub(super) fn peak_mib(trial: &Trial) -> Outcome<f64> {
     trial.nodes().iter().try_fold(0.0, more)
 }
 
-fn counter(node: &NodeEntry, file: &str, name: &str) -> Outcome<f64> {
+pub(super) fn counter(node: &NodeEntry, file: &str, name: &str) -> Outcome<f64> {
     let text = read_text(format!("/proc/{}/{file}", process(node)?.pid()).as_ref())?;
     let number = text.split_whitespace().skip_while(|word| *word != name).nth(1);
     number
