@@ -75,9 +75,8 @@ fn descriptor(
     interest: &ChaincodeInterest,
 ) -> Result<EndorsementDescriptor, String> {
     let serving = serving(channel, members, interest)?;
-    let ways = ways(channel, &channel.bundle(), interest, &|principal| group(&serving, principal))?;
-    let enough = |(group, wanted): (&String, &usize)| positions(group).count() >= *wanted;
-    let ways: Vec<_> = ways.into_iter().filter(|way| way.iter().all(enough)).collect();
+    let size = |group: &str| positions(group).count();
+    let ways = ways(channel, &channel.bundle(), interest, &|it| group(&serving, it), &size)?;
     if ways.is_empty() {
         return Err("no peer combination can satisfy the endorsement policy".to_owned());
     }

@@ -25,7 +25,7 @@ use super::{
     answer::Failure,
     endorsers::{Endorser, endorsers},
     in_time,
-    layouts::{need, no_metadata},
+    layouts::{need, no_metadata, search},
     plan::{Differs, PeerIndex, Plan},
 };
 use crate::{channel::Channel, endorser::Purpose, peer::Peer, readiness};
@@ -238,7 +238,11 @@ impl Collecting<'_> {
         if need.is_met(&|_| 0) || !need.is_met(&|_| usize::MAX) {
             return Err(unsatisfiable("no principal combination satisfies it"));
         }
-        if !need.is_met(&|org| self.peers_of(org)) {
+        let search = need.lists_ways().then(|| search(channel, interest)).transpose();
+        let is_met = need.is_met(&|org| self.peers_of(org));
+        let plan =
+            self.plan_for(need).with_search(search.map_err(|reason| unsatisfiable(&reason))?);
+        if !is_met && !plan.is_possible() {
             if self.at_most {
                 return Err(Status::failed_precondition(TOO_FEW));
             }
@@ -248,7 +252,7 @@ impl Collecting<'_> {
                 self.unavailable().join(" ")
             )));
         }
-        Ok(self.plan_for(need))
+        Ok(plan)
     }
 
     fn plan_for(&self, need: Arc<Need>) -> Plan<'_> {

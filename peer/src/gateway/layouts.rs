@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use carecord_channel::{
     Bundle,
-    policy::{self, Layout, Need, Policy, from_application_policy},
+    policy::{self, Layout, Need, Policy, Search, from_application_policy},
 };
 use carecord_ledger::{Definition, definition::implicit_collection_msp_id};
 use carecord_proto::{
@@ -24,7 +24,14 @@ const MAX_JOINED: usize = 16_384;
 /// Mostly these are of one chaincode and its collections, looked at once and then known.
 pub(super) fn need(channel: &Channel, interest: &ChaincodeInterest) -> Result<Arc<Need>, String> {
     let bundle = channel.bundle();
-    let make = || need_of_members(channel, &bundle, interest);
+    let make = || {
+        let (group, policies) =
+            (members(channel, interest)?, policies(channel, &bundle, interest)?);
+        let mut needs: Vec<Need> = policies.iter().map(|policy| Need::of(policy, &group)).collect();
+        // Mostly the keys of a transaction have the same policy.
+        needs.dedup();
+        Ok::<_, String>(Need::all(needs))
+    };
     if let [call] = &interest.chaincodes[..]
         && call.key_policies.is_empty()
         && let Some(deployed) = channel.definitions().known(&call.name)
@@ -34,12 +41,16 @@ pub(super) fn need(channel: &Channel, interest: &ChaincodeInterest) -> Result<Ar
     make().map(Into::into)
 }
 
+/// The same policies, for when every way that [`need`] lists has a peer that does not answer.
+pub(super) fn search(channel: &Channel, interest: &ChaincodeInterest) -> Result<Search, String> {
+    Ok(Search::new(&policies(channel, &channel.bundle(), interest)?, &members(channel, interest)?))
+}
+
 /// Nobody is planned with who is no member of a collection that is read: only members can.
-fn need_of_members(
+fn members(
     channel: &Channel,
-    bundle: &Bundle,
     interest: &ChaincodeInterest,
-) -> Result<Need, String> {
+) -> Result<impl Fn(&MspPrincipal) -> Option<String>, String> {
     let mut read = Vec::new();
     for call in interest.chaincodes.iter().filter(|call| !call.no_private_reads) {
         for name in &call.collection_names {
@@ -47,25 +58,48 @@ fn need_of_members(
             read.push(found.map_err(|error| error.to_string())?);
         }
     }
-    let may_read = |org: &str| {
+    let may_read = move |org: &str| {
         read.iter().all(|found| found.as_ref().is_some_and(|collection| collection.has_member(org)))
     };
-    let group = |who: &MspPrincipal| policy::organisation(who).filter(|org| may_read(org));
-    let policies = policies(channel, bundle, interest)?;
-    let mut needs: Vec<Need> = policies.iter().map(|policy| Need::of(policy, &group)).collect();
-    // Mostly the keys of a transaction have the same policy.
-    needs.dedup();
-    Ok(Need::all(needs))
+    Ok(move |who: &MspPrincipal| policy::organisation(who).filter(|org| may_read(org)))
 }
 
 /// For discovery, a list of ways to satisfy the policies, with endorsers counted by `group`: who of them can sign for a principal.
+///
+/// `size` is the number of peers in a group.
 pub(crate) fn ways(
     channel: &Channel,
     bundle: &Bundle,
     interest: &ChaincodeInterest,
     group: &dyn Fn(&MspPrincipal) -> Option<String>,
+    size: &dyn Fn(&str) -> usize,
 ) -> Result<Vec<Layout>, String> {
-    Ok(joined(&policies(channel, bundle, interest)?, group))
+    Ok(usable(&policies(channel, bundle, interest)?, group, size))
+}
+
+/// The listed ways that have enough peers. If all of them need one peer and the policies do not, a way without it is added.
+fn usable(
+    policies: &[Policy],
+    group: &dyn Fn(&MspPrincipal) -> Option<String>,
+    size: &dyn Fn(&str) -> usize,
+) -> Vec<Layout> {
+    let (mut ways, search) = (joined(policies, group), Search::new(policies, group));
+    ways.retain(|way| way.iter().all(|(group, wanted)| size(group) >= *wanted));
+    let groups = search.groups();
+    for short in std::iter::once(None).chain(groups.iter().copied().map(Some)) {
+        let left = |group: &str| size(group).saturating_sub(usize::from(short == Some(group)));
+        if ways.iter().any(|way| way.iter().all(|(group, wanted)| left(group) >= *wanted)) {
+            continue;
+        }
+        let signers =
+            Vec::from_iter(groups.iter().flat_map(|it| std::iter::repeat_n(*it, left(it))));
+        let mut way = Layout::new();
+        for at in search.choose(&signers).unwrap_or_default() {
+            *way.entry(signers[at].to_owned()).or_default() += 1;
+        }
+        ways.extend((!way.is_empty()).then_some(way));
+    }
+    ways
 }
 
 fn policies(
@@ -209,6 +243,16 @@ mod tests {
             &["OR('A.peer','B.peer')", "OR('B.peer','C.peer')"],
             &[&[("B", 1)], &[("A", 1), ("B", 1)], &[("A", 1), ("C", 1)], &[("B", 1), ("C", 1)]],
         );
+    }
+
+    #[test]
+    fn a_list_that_is_cut_has_a_way_without_each_peer() {
+        let names = Vec::from_iter(('A'..='N').map(|org| format!("'{org}.peer'"))).join(",");
+        let policies = [read(&format!("OutOf(4, {names})"))];
+        assert!(joined(&policies, &policy::organisation).iter().all(|way| way.contains_key("A")));
+        let ways = usable(&policies, &policy::organisation, &|_| 1);
+        assert!(ways.iter().all(|way| way.len() == 4));
+        assert!(('A'..='N').all(|org| ways.iter().any(|way| !way.contains_key(&org.to_string()))));
     }
 
     #[test]

@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use carecord_channel::policy::{Need, Offer};
+use carecord_channel::policy::{Need, Offer, Search};
 use carecord_proto::{
     gateway::ErrorDetail,
     protos::{Endorsement, ProposalResponse},
@@ -18,6 +18,7 @@ pub(super) type PeerIndex = usize;
 #[derive(Debug)]
 pub(super) struct Plan<'a> {
     need: Arc<Need>,
+    search: Option<Search>,
     peers: Vec<(&'a str, Stage)>,
     /// Those whom it counts on at present.
     chosen: Vec<PeerIndex>,
@@ -66,7 +67,25 @@ impl<'a> Plan<'a> {
     pub(super) fn new(need: Arc<Need>, peers: impl Iterator<Item = (&'a str, bool)>) -> Self {
         let stage = |answers| if answers { Stage::Unasked } else { Stage::Away };
         let peers = peers.map(|(org, answers)| (org, stage(answers))).collect();
-        Self { need, peers, chosen: Vec::new(), payload: None, details: Vec::new(), divided: false }
+        Self {
+            need,
+            search: None,
+            peers,
+            chosen: Vec::new(),
+            payload: None,
+            details: Vec::new(),
+            divided: false,
+        }
+    }
+
+    /// Lets it choose peers that its need does not list.
+    pub(super) fn with_search(self, search: Option<Search>) -> Self {
+        Self { search, ..self }
+    }
+
+    /// Whether all peers together would be enough.
+    pub(super) fn is_possible(&self) -> bool {
+        self.choose().is_some()
     }
 
     /// Whom to ask now; nobody if enough are asked, or if all who are left would not be enough.
@@ -95,7 +114,11 @@ impl<'a> Plan<'a> {
         let mut priced: Vec<_> = (0..self.peers.len()).filter_map(priced).collect();
         priced.sort_unstable_by_key(|(_, offer)| offer.cost);
         let (peers, offers): (Vec<_>, Vec<_>) = priced.into_iter().unzip();
-        Some(self.need.choose(&offers)?.into_iter().map(|at| peers[at]).collect())
+        let orgs = || Vec::from_iter(offers.iter().map(|it| it.org));
+        let searched = self.search.as_ref().and_then(|it| it.choose(&orgs()));
+        let ways = self.need.choose(&offers).into_iter().chain(searched);
+        let cheapest = ways.min_by_key(|way| way.iter().map(|at| offers[*at].cost).sum::<u64>())?;
+        Some(cheapest.into_iter().map(|at| peers[at]).collect())
     }
 
     /// Takes a peer's successful answer.
@@ -184,6 +207,20 @@ mod tests {
         plan.endorsed(peer, answer(b"x")).expect("equal");
         assert!(plan.next_endorsers().is_empty());
         plan.completed().map(|(_, endorsements)| endorsements.len())
+    }
+
+    #[test]
+    fn a_stopped_peer_is_avoided_although_every_listed_way_has_it() {
+        use carecord_channel::policy::{Policy, dsl, organisation};
+        let orgs = Vec::from_iter(('A'..='N').map(String::from));
+        let names = Vec::from_iter(orgs.iter().map(|org| format!("'{org}.peer'"))).join(",");
+        let rule = dsl::parse(&format!("OutOf(5, {names}, 'N.peer')")).unwrap();
+        let policy = Policy::signature(rule).unwrap();
+        let need = Need::of(&policy, &organisation);
+        assert!(need.lists_ways() && !need.is_met(&|org| usize::from(org != "A")));
+        let plan = Plan::new(need.into(), orgs.iter().map(|org| (org.as_str(), org != "A")));
+        let mut plan = plan.with_search(Some(Search::new(&[policy], &organisation)));
+        assert_eq!(plan.next_endorsers(), [1, 2, 3, 4, 5]);
     }
 
     #[test]

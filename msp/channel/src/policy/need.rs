@@ -65,6 +65,14 @@ impl Need {
         }
     }
 
+    /// Whether it lists ways, in which case some can be missing. [`super::Search`] finds those.
+    pub fn lists_ways(&self) -> bool {
+        let Self::AtLeast(n, parts) = self else { return false };
+        let is_way =
+            |it: &Self| matches!(it, Self::AtLeast(all, parts) if *all > 1 && *all == parts.len());
+        (*n == 1 && parts.iter().any(is_way)) || parts.iter().any(Self::lists_ways)
+    }
+
     /// The positions of cheap offers that meet it, of which none can be left out; `offers` come cheapest first.
     pub fn choose(&self, offers: &[Offer<'_>]) -> Option<Vec<usize>> {
         let cheap = self.cheapest(offers)?;
