@@ -6,6 +6,7 @@ mod invite;
 mod register;
 mod revoke;
 mod show;
+mod standing;
 
 use carecord_client::commands::status::StatusChange;
 use clap::Subcommand;
@@ -45,11 +46,11 @@ impl Identity {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         match self {
             Self::List(command) => command.run(output),
-            Self::Show(command) => command.run(output),
+            Self::Show(command) => command.run(output).await,
             Self::Register(command) => command.run(output).await,
             Self::Invite(command) => command.run(output).await,
             Self::Accept(command) => command.run(output).await,
-            Self::Know(command) => command.run(output),
+            Self::Know(command) => command.run(output).await,
             Self::Enroll(command) => command.run(output),
             Self::Reenroll(command) => command.run(output),
             Self::Revoke(command) => command.run(output).await,

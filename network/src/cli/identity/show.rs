@@ -5,6 +5,7 @@ use clap::Args;
 use serde_json::json;
 
 use super::at_ca::AtCa;
+use super::standing::Standing;
 use crate::error::Outcome;
 use crate::membership::said;
 use crate::output::{Output, table};
@@ -55,9 +56,9 @@ impl List {
 // === impl Show ===
 
 impl Show {
-    pub(super) fn run(self, output: Output) -> Outcome<()> {
+    pub(super) async fn run(self, output: Output) -> Outcome<()> {
         if !self.at.is_named() {
-            return show(&Session::open(&self.at.folder.dir)?, &self.user, output);
+            return show(&Session::open(&self.at.folder.dir)?, &self.user, output).await;
         }
         let registrar = self.at.registrar()?;
         let found = self.at.client()?.identity(&registrar, &self.user).map_err(said)?;
@@ -98,24 +99,35 @@ fn list(session: &Session, output: Output) {
     });
 }
 
-fn show(session: &Session, name: &str, output: Output) -> Outcome<()> {
+async fn show(session: &Session, name: &str, output: Output) -> Outcome<()> {
     let user = session.file().user(name)?;
     let id = known_id(user);
-    output.result(&json!({"schema": "carecord.identity/v1", "user": user, "subject": id}), || {
-        table(
-            [user.name.as_str(), user.organisation.as_str()],
-            [
-                ["id".to_owned(), id.as_ref().map_or_else(|| "-".to_owned(), ToString::to_string)],
-                ["MSP".to_owned(), user.msp_id.clone()],
-                ["role".to_owned(), role(user)],
-                ["key".to_owned(), user.key_kind.clone()],
-                ["certificate".to_owned(), user.certificate_file.display().to_string()],
-                ["private key".to_owned(), user.key_file.display().to_string()],
-                ["TLS certificate".to_owned(), user.tls_certificate_file.display().to_string()],
-                ["TLS CA".to_owned(), user.tls_ca_file.display().to_string()],
-            ],
-        )
-    });
+    let standing = match &id {
+        Some(id) => Some(Standing::of(session, id).await),
+        None => None,
+    };
+    output.result(
+        &json!({"schema": "carecord.identity/v1", "user": user, "subject": id, "status": standing}),
+        || {
+            table(
+                [user.name.as_str(), user.organisation.as_str()],
+                [
+                    [
+                        "id".to_owned(),
+                        id.as_ref().map_or_else(|| "-".to_owned(), ToString::to_string),
+                    ],
+                    ["status".to_owned(), standing.map_or("-", Standing::text).to_owned()],
+                    ["MSP".to_owned(), user.msp_id.clone()],
+                    ["role".to_owned(), role(user)],
+                    ["key".to_owned(), user.key_kind.clone()],
+                    ["certificate".to_owned(), user.certificate_file.display().to_string()],
+                    ["private key".to_owned(), user.key_file.display().to_string()],
+                    ["TLS certificate".to_owned(), user.tls_certificate_file.display().to_string()],
+                    ["TLS CA".to_owned(), user.tls_ca_file.display().to_string()],
+                ],
+            )
+        },
+    );
     Ok(())
 }
 

@@ -38,6 +38,8 @@ fn a_suspended_clerk_reads_nothing_a_suspended_doctor_is_not_paid_and_an_auditor
         network.run("identity suspend insurer-clerk --as registrar-insurer");
     }
     refused(&network, &open, "suspended");
+    assert_eq!(network.run("identity show insurer-clerk")["status"], "suspended");
+    assert_eq!(network.run("identity show doctor-a")["status"], "active");
     refused(&network, "identity resume insurer-clerk --as registrar-a", "CR-CC-023");
     network.run("identity resume insurer-clerk --as registrar-insurer");
     assert_eq!(decided(&network, ""), 3_000);
