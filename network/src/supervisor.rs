@@ -13,6 +13,8 @@ use crate::state::replace_file;
 pub(crate) const NOTIFY_SOCKET: &str = "NOTIFY_SOCKET";
 /// The variable that operators set under any other supervisor.
 pub(crate) const SUPERVISED: &str = "CARECORD_SUPERVISED";
+/// A command sets this for a node that it starts.
+pub(crate) const PID_FILE: &str = "CARECORD_STARTED_PID_FILE";
 
 /// Whether `variable`, a `NAME=VALUE` from the environment of the process `pid`, shows a supervisor.
 pub(crate) fn is_named_by(variable: &[u8], pid: i32) -> bool {

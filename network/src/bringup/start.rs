@@ -141,13 +141,14 @@ fn spawn(node: &NodeEntry, log_begin: u64) -> Outcome<Child> {
     if !signs_with_ca_keys(node) {
         command.env_remove(PASSPHRASE_VARIABLE);
     }
-    let child = command
+    let mut child = command
         .args(["node", "run", &node.role, "--config"])
         .arg(&node.config_file)
         .args(otlp::address().into_iter().flat_map(|address| ["--otlp", address]))
         .env_remove(supervisor::NOTIFY_SOCKET)
         .env_remove(supervisor::SUPERVISED)
-        .stdin(Stdio::null())
+        .env(supervisor::PID_FILE, &node.pid_file)
+        .stdin(Stdio::piped())
         .stdout(log)
         .stderr(errors)
         // A group of its own, so that Ctrl-C at the terminal reaches only the command that the user started.
@@ -158,6 +159,8 @@ fn spawn(node: &NodeEntry, log_begin: u64) -> Outcome<Child> {
         Some(process) => process.write(&node.pid_file)?,
         None => return Err(stopped(node, log_begin, "at once")),
     }
+    // The node waits for this.
+    drop(child.stdin.take());
     Ok(child)
 }
 

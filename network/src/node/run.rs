@@ -59,6 +59,7 @@ pub fn run_with(
     path: &Path,
     built_in: impl FnOnce() -> Vec<Arc<dyn Chaincode>>,
 ) -> Outcome<()> {
+    super::started::await_starter();
     let config = NodeConfig::load(path)?;
     super::data::prepare(&config, path)?;
     let observed = Observed::new(&config, path)?;

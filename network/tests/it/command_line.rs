@@ -98,6 +98,8 @@ fn a_name_that_several_users_have_is_refused_with_the_full_names() {
     assert!(said.contains("Admin@HospitalA, Admin@"), "{said}");
     let shown = json(&["identity", "show", "--dir", text(&dir), "Admin@HospitalA"]);
     assert_eq!(shown["user"]["organisation"], "HospitalA");
+    let offline = json(&["identity", "know", "--dir", text(&dir), "zed", &"a".repeat(32)]);
+    assert_eq!(offline["status"], "unknown");
 }
 
 #[test]
@@ -157,4 +159,19 @@ fn a_copy_of_a_network_directory_is_refused_but_a_link_is_not() {
     assert!(said.contains("CR-NET-020") && said.contains("this is a copy of"), "{said}");
     std::os::unix::fs::symlink(&original, &link).unwrap();
     json(&["network", "down", "--dir", text(&link)]);
+}
+
+#[test]
+fn a_node_whose_starter_is_gone_writes_its_pid_file_before_anything_else() {
+    let root = tempfile::tempdir().unwrap();
+    let pid_file = root.path().join("pid");
+    let mut node = std::process::Command::new(env!("CARGO_BIN_EXE_carecord"))
+        .args(["node", "run", "peer", "--config", text(&root.path().join("missing.toml"))])
+        .env("CARECORD_STARTED_PID_FILE", &pid_file)
+        .stdin(std::process::Stdio::piped())
+        .spawn()
+        .unwrap();
+    // Waiting closes the pipe, as the death of `network up` does.
+    node.wait().unwrap();
+    assert_eq!(std::fs::read_to_string(pid_file).unwrap().trim(), node.id().to_string());
 }
