@@ -21,6 +21,7 @@ mod keys;
 mod life_cycle;
 mod listing;
 mod members;
+pub(crate) mod named_patient;
 mod paying;
 pub(crate) mod payment_plans;
 mod plan_file;

@@ -3,6 +3,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { annexOf } from "../src/claims/annex.js";
+import { blind } from "../src/claims/bill.js";
 import {
   canonicalCode,
   canonicalModifier,
@@ -48,4 +50,14 @@ test("a code without a system is refused only if a rule could be missed", async 
   await assert.rejects(diagnosisCodes(plan, ["Z00"]), /no system/);
   const plain = { tagKey, schedule: JSON.stringify({ services: [], excluded: [] }) };
   assert.deepEqual(await serviceCodes(plain, "12345"), ["12345"]);
+});
+
+test("codes that other services share are groups", async () => {
+  const centre = canonicalCode("revenue|0450");
+  const lists = [["cpt|99283"], [centre], ["cpt|99283", centre], ["ndc|1"], ["rxnorm|1"]];
+  const bill = { day: "2024-03-05", items: lists.map((codes) => ({ codes, charge: 1 })) };
+  const { lines } = await annexOf(plan, bill, (await blind(plan, bill, "")).services);
+  const [drug, found] = [await tags(["group|medication"]), lines.map((it) => it.groups?.codes)];
+  assert.deepEqual(found, [undefined, undefined, await tags([centre]), drug, drug]);
+  assert.notDeepEqual(lines[3].groups.systems, lines[4].groups.systems);
 });

@@ -49,5 +49,6 @@ fn by_bank(play: &mut Play<'_>) -> Result<(), String> {
     play.by("insurer").org().call("claims:RecordInstalment", |c| {
         args![json!({"plan": c.id("bank plan"), "number": 1, "amount": 100, "paid": c.now - DAY})]
     })?;
+    play.by("insurer").org().call("claims:RefundInstalments", |c| args![c.id("bank plan"), 0])?;
     Ok(())
 }

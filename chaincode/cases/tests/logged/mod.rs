@@ -48,7 +48,7 @@ const UNLOGGED: &[(&str, &str)] = &[
         "Open Accept Cancel TopUp Delegate Invoice PayInvoice CloseCooperative CloseUnilateral",
     ),
     ("channels", "Expire Challenge Witness Finalize"),
-    ("claims", "RecordInstalment SetPrices Unlink"),
+    ("claims", "RecordInstalment RefundInstalments SetPrices Unlink"),
     (
         "claims",
         "RegisterPlan Enroll PriorAuth DecidePriorAuth SignEncounter ConfirmEncounter ReportOverlap",

@@ -187,7 +187,7 @@ impl Case {
         let markers = accepted.flat_map(|(line, _)| duplicates::markers(line)).collect();
         let mut covered = BTreeSet::new();
         for (line, _) in lines.iter().zip(decision).filter(|(_, priced)| priced.is_covered()) {
-            covered.extend(duplicates::markers(&line.without_modifiers()));
+            covered.extend(duplicates::markers(&line.widened()));
         }
         let stays = self.stays(lines, decision);
         let Self { header: Header { claim, .. }, details, account } = self;

@@ -47,13 +47,18 @@ struct Holder {
     until: i64,
 }
 
+/// A group's code leaves no marker, because a different service can have it too.
 pub(super) fn markers(line: &ServiceLine) -> impl Iterator<Item = Marker> {
-    line.tags.iter().map(|tag| Marker {
+    line.own_tags().map(|tag| marker_of(line, tag))
+}
+
+fn marker_of(line: &ServiceLine, tag: &Id) -> Marker {
+    Marker {
         tag: tag.clone(),
         modifiers: line.modifiers.clone(),
         from: line.from,
         until: line.until,
-    })
+    }
 }
 
 /// The marker of a stay. Stays with the same `kind` cannot overlap.
@@ -126,7 +131,7 @@ impl Stage {
             Ok(account.get(context, &self.address(account, claim, &marker))?.unwrap_or_default())
         };
         let mut found = Vec::new();
-        for marker in markers(line) {
+        for marker in line.tags.iter().map(|tag| marker_of(line, tag)) {
             let undated = read(Marker { modifiers: None, ..marker.clone() })?.into_iter();
             if marker.modifiers.is_some() {
                 found.extend(undated.filter(|it| (it.from..=it.until).contains(&line.from)));

@@ -21,9 +21,10 @@ use crate::{
         outcome::{ClaimLines, EncounterFacts, Line},
     },
     error,
+    home::on_main,
     ids::{Commitment, Id},
     model::Subject,
-    person, policy,
+    person, policy, status,
     vocabulary::Flag,
 };
 
@@ -84,7 +85,10 @@ pub(super) fn report_overlap(
     let (key, mut claim) = claim_of(context, &claim, &clerk)?;
     let lines: ClaimLines = opening::open(context, "claim", Kind::Claim, &claim.lines)?;
     let absent = || error::ABSENT.because("no such other encounter of the practitioner");
-    let encounter: Encounter = context.get(&keys::encounter(&other))?.ok_or_else(absent)?;
+    let encounter: Encounter = match context.get(&keys::encounter(&other))? {
+        Some(here) => here,
+        None => status::parent_value(context, &keys::encounter(&other))?.ok_or_else(absent)?,
+    };
     if claim.encounter.as_ref() == Some(&other) || encounter.practitioner != claim.practitioner {
         return Err(absent());
     }
@@ -153,7 +157,12 @@ fn metered(
     facts: &EncounterFacts,
 ) -> Result<Option<u64>, ContractError> {
     let Some(id) = &facts.channel else { return Ok(None) };
-    let channel = channels::find(context, id)?.filter(|c| c.payee == facts.practitioner);
+    // A visit's payment channel is on the main channel, also if its claim is in a circle.
+    let channel = match channels::find(context, id)? {
+        None => on_main(context, |main| channels::find(main, id))?,
+        here => here,
+    };
+    let channel = channel.filter(|c| c.payee == facts.practitioner);
     let invoice = channel.and_then(|channel| channel.invoice);
     Ok(Some(invoice.map_or(0, |invoice| invoice.meter_seconds)))
 }

@@ -16,7 +16,7 @@ use crate::{
         lifecycle,
         model::Claim,
         names::{NameKind, Named},
-        reused_numbers,
+        number_systems, reused_numbers,
         submission::{Content, Submission},
         version::NewVersion,
     },
@@ -81,6 +81,7 @@ fn prepare(
     submission: &mut Submission,
 ) -> Result<Prepared, ContractError> {
     let mut account = Account::open(context, &submission.plan.insurer, &submission.new.patient)?;
+    number_systems::qualify(context, submission, &mut account)?;
     reused_numbers::separate(context, submission, &mut account)?;
     let (filing, names) = (&submission.filing, submission.names());
     let numbered = names.get(context, &account, NameKind::Number, &filing.number)?;

@@ -41,10 +41,14 @@ pub(super) fn check(
         let stays = case.stays(&details.lines, &priced.lines);
         let other = duplicates::overlapping_stay(context, account, &header.claim, &stays)?;
         doubts.extend(other.map(|it| format!("its days overlap the stay of claim {it}")));
-        if plan_rules::exist(context, &header.claim.plan)? {
-            let modifiers = rules.modifiers.clone().unwrap_or_default();
-            doubts.extend(possible_duplicates::doubts(context, case, &modifiers, &priced.lines)?);
-        }
+        let modifiers = plan_rules::exist(context, &header.claim.plan)?
+            .then(|| rules.modifiers.clone().unwrap_or_default());
+        doubts.extend(possible_duplicates::doubts(
+            context,
+            case,
+            modifiers.as_ref(),
+            &priced.lines,
+        )?);
     }
     for (line, decided) in details.lines.iter().zip(&priced.lines) {
         if decided.reasons.contains(&LineReason::Unauthorised)

@@ -12,6 +12,7 @@
 //! | `claimcarry` enrolment | [`super::Carried`] |
 //! | `claimof` `p`/`i`/`o`, patient or msp, claim | a mark |
 //! | `payplan` id | [`super::PaymentPlan`] |
+//! | `payplanrefund` plan | the sum of its refunds |
 //! | `payplanof` `p`/`i`/`o`, patient or msp, plan | a mark |
 //! | `remittance` id | [`super::Remittance`] |
 //! | `claimindexed`  | a mark: the indexes are complete |
@@ -118,6 +119,10 @@ pub(super) fn claim_of_insurer(msp: &MspId, claim: &Id) -> String {
 
 pub(super) fn claim_of_provider(msp: &MspId, claim: &Id) -> String {
     build(CLAIM_OF, &["o", msp.as_str(), claim.as_str()])
+}
+
+pub(super) fn payment_plan_refund(id: &Id) -> String {
+    build("payplanrefund", &[id.as_str()])
 }
 
 pub(super) fn payment_plan(id: &Id) -> String {

@@ -49,6 +49,7 @@ mod members;
 mod migration;
 mod model;
 mod names;
+mod number_systems;
 pub mod opening;
 pub mod outcome;
 mod overpayments;
@@ -371,6 +372,17 @@ fn owing(contract: Contract) -> Contract {
             )
             .roles(&["practitioner", "insurer"])
             .errors(&[PERSON, ABSENT, FOREIGN, STATE, codes::VALUE])
+            .events(&[CLAIM_PAYMENT]),
+        )
+        .function(
+            Function::submit(
+                "RefundInstalments",
+                "refunds overpaid instalments in CARE, or records their refund by bank",
+                &["planId", "amount"],
+                payplan::refund,
+            )
+            .roles(&["practitioner", "insurer"])
+            .errors(&[PERSON, NOT_TRANSFERABLE, ABSENT, FOREIGN, FUNDS, codes::VALUE])
             .events(&[CLAIM_PAYMENT]),
         )
         .function(

@@ -11,7 +11,7 @@ use carecord_chaincode::{Context, ContractError, json_object};
 
 pub(super) use self::{
     agreeing::{accept, create, decline},
-    collecting::{default, mark_late, pay_installment, record},
+    collecting::{default, mark_late, pay_installment, record, refund},
 };
 use crate::{
     claims::{
@@ -134,11 +134,10 @@ pub(super) fn list(
 pub(super) fn credit(context: &mut Context<'_>, id: Id) -> Result<InstalmentCredit, ContractError> {
     let plan = get(context, id)?;
     let total = total_due(context, &plan)?;
-    let paid: u64 =
-        plan.instalments.iter().filter(|it| it.paid.is_some()).map(|it| it.amount).sum();
+    let kept = paid(&plan).saturating_sub(refunded(context, &plan)?);
     Ok(InstalmentCredit {
         reduction: plan.terms.principal + plan.terms.fee - total,
-        refund_due: paid.saturating_sub(total),
+        refund_due: kept.saturating_sub(total),
     })
 }
 
@@ -169,6 +168,8 @@ fn current(context: &mut Context<'_>, id: &Id) -> Result<Option<PaymentPlan>, Co
 }
 
 /// Principal and fee, less what the member's shares have fallen by. Without a principal there is no fee.
+///
+/// A refund is final: the plan collects nothing more, even if a share rises again.
 fn total_due(context: &mut Context<'_>, plan: &PaymentPlan) -> Result<u64, ContractError> {
     let mut principal = plan.terms.principal;
     for id in plan.terms.claims.iter().filter(|_| plan.status != PlanStatus::Declined) {
@@ -177,7 +178,20 @@ fn total_due(context: &mut Context<'_>, plan: &PaymentPlan) -> Result<u64, Contr
             principal = principal.saturating_sub(tracking.billed_reduction);
         }
     }
-    Ok(if principal == 0 { 0 } else { principal + plan.terms.fee })
+    let total = if principal == 0 { 0 } else { principal + plan.terms.fee };
+    Ok(match refunded(context, plan)? {
+        0 => total,
+        refunded => total.min(paid(plan).saturating_sub(refunded)),
+    })
+}
+
+/// Without late fees.
+fn paid(plan: &PaymentPlan) -> u64 {
+    plan.instalments.iter().filter(|it| it.paid.is_some()).map(|it| it.amount).sum()
+}
+
+fn refunded(context: &mut Context<'_>, plan: &PaymentPlan) -> Result<u64, ContractError> {
+    Ok(context.get(&keys::payment_plan_refund(&plan.terms.id))?.unwrap_or(0))
 }
 
 fn announce(context: &mut Context<'_>, id: &Id) -> Result<(), ContractError> {

@@ -1,4 +1,4 @@
-//! Finds services that may have been billed twice: with other modifiers, or by another billing provider of the hospital.
+//! Finds services that may have been billed twice: in another code system, with other modifiers, or by another billing provider.
 
 use std::collections::BTreeSet;
 
@@ -44,23 +44,39 @@ pub(super) fn certain(
 }
 
 /// A reason to hold the claim for each covered line that another decision may already cover.
+///
+/// A plan without benefit rules has no `rules`. It takes one code with different modifiers as two services.
 pub(super) fn doubts(
     context: &mut Context<'_>,
     Case { header, details, account }: &Case,
-    rules: &ModifierRules,
+    rules: Option<&ModifierRules>,
     decision: &[PricedLine],
 ) -> Result<Vec<String>, ContractError> {
     let (claim, facility, mut doubts) = (&header.claim, facility_modifier(account), Vec::new());
     for (line, _) in details.lines.iter().zip(decision).filter(|(_, it)| it.is_covered()) {
-        for id in Stage::Covered.others(context, account, claim, &line.without_modifiers())? {
+        for id in Stage::Covered.others(context, account, claim, &line.widened())? {
             let other = case::stored_details(context, account, &claim.provider, &id)?;
-            if other.lines.iter().any(|it| rules.may_be_one_service(line, it, &facility)) {
+            let may_repeat = |it: &ServiceLine| match rules {
+                Some(rules) => rules.may_be_one_service(line, it, &facility),
+                None => line.modifiers == it.modifiers && may_be_recoded(line, it),
+            };
+            if other.lines.iter().any(|it| it.from == line.from && may_repeat(it)) {
                 doubts.push(format!("line {} may repeat a service of claim {id}", line.sequence));
                 break;
             }
         }
     }
     Ok(doubts)
+}
+
+/// Whether one line bills a group of the other, or both are of one group and their codes cannot be compared.
+fn may_be_recoded(one: &ServiceLine, other: &ServiceLine) -> bool {
+    let meet = |ours: &[Id], theirs: &[Id]| ours.iter().any(|it| theirs.contains(it));
+    one.own_tags().any(|it| other.group_tags().contains(it))
+        || other.own_tags().any(|it| one.group_tags().contains(it))
+        || one.groups.as_ref().zip(other.groups.as_ref()).is_some_and(|(ours, theirs)| {
+            meet(&ours.codes, &theirs.codes) && !meet(&ours.systems, &theirs.systems)
+        })
 }
 
 impl ModifierRules {
@@ -71,8 +87,7 @@ impl ModifierRules {
             BTreeSet::from_iter(all.filter(|it| !self.informational.contains(it)))
         });
         let separates = |it: &&Id| *it == facility || self.separating.contains(it);
-        one.from == other.from
-            && one.tags.iter().any(|it| other.tags.contains(it))
+        (one.own_tags().any(|it| other.tags.contains(it)) || may_be_recoded(one, other))
             && !ours.symmetric_difference(&theirs).any(separates)
             && (ours.is_subset(&theirs) || theirs.is_subset(&ours))
     }

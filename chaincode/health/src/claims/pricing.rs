@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     claims::{
-        api::{Accumulator, AppliedBenefit, ClaimAmounts, CostSharing, LineReason},
+        api::{Accumulator, AppliedBenefit, ClaimAmounts, CostSharing, LineReason, ServiceGroups},
         counters::Counter,
         outcome::{self, ClaimLines, Line, LineOutcome},
         terms::{Schedule, Service, Terms},
@@ -20,6 +20,7 @@ pub(super) struct ServiceLine {
     pub sequence: u32,
     /// There is at least one.
     pub tags: Vec<Id>,
+    pub groups: Option<ServiceGroups>,
     /// Unknown for a claim made with `Submit`. Such a line also has the dates of the whole claim.
     pub modifiers: Option<BTreeSet<Id>>,
     pub from: i64,
@@ -88,6 +89,7 @@ impl ServiceLine {
             Self {
                 sequence,
                 tags,
+                groups: None,
                 modifiers: None,
                 from: claim.from,
                 until: claim.until,
@@ -103,8 +105,19 @@ impl ServiceLine {
         outcome::services(&claim.lines).zip(1..).map(service).collect()
     }
 
-    pub(super) fn without_modifiers(&self) -> Self {
-        Self { modifiers: Some(BTreeSet::new()), ..self.clone() }
+    /// The line without its modifiers, and with its groups as codes. It matches every possible duplicate.
+    pub(super) fn widened(&self) -> Self {
+        let tags = self.own_tags().chain(self.group_tags()).cloned().collect();
+        Self { tags, groups: None, modifiers: Some(BTreeSet::new()), ..self.clone() }
+    }
+
+    /// The codes that identify the service.
+    pub(super) fn own_tags(&self) -> impl Iterator<Item = &Id> {
+        self.tags.iter().filter(|it| !self.group_tags().contains(it))
+    }
+
+    pub(super) fn group_tags(&self) -> &[Id] {
+        self.groups.as_ref().map_or(&[], |it| &it.codes)
     }
 
     pub(super) fn tags_to_authorise(&self) -> impl Iterator<Item = &Id> {

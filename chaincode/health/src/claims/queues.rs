@@ -11,7 +11,7 @@ use crate::{
         header::Header,
         index, keys, lists,
         names::{NameKind, Named, Names},
-        opening, text,
+        number_systems, opening, text,
     },
     ids::{Id, MspId},
     model::Orgs,
@@ -70,11 +70,13 @@ pub(super) fn find(context: &mut Context<'_>) -> Result<Vec<ClaimEntry>, Contrac
             for provider in
                 orgs.iter().filter(|it| lists::is_among(&caller, &member.patient, insurer, it))
             {
-                if let Some(Named::Claim(id)) =
-                    (Names { provider }).get(context, &account, NameKind::Number, &number)?
-                {
-                    let entry = Header::load(context, &id)?.entry(context)?;
-                    found.insert(id, entry);
+                for number in number_systems::all(context, &account, provider, &number)? {
+                    if let Some(Named::Claim(id)) =
+                        (Names { provider }).get(context, &account, NameKind::Number, &number)?
+                    {
+                        let entry = Header::load(context, &id)?.entry(context)?;
+                        found.insert(id, entry);
+                    }
                 }
             }
         }

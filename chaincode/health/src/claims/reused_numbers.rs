@@ -98,9 +98,15 @@ fn identify_target(
     for name in filing.replaces.iter().chain([&filing.number]) {
         is_shared |= account.get::<Visits>(context, &address(submission, account, name))?.is_some();
     }
-    if !is_shared {
-        return Ok(());
-    }
+    if is_shared { take_targets_number(context, submission, account) } else { Ok(()) }
+}
+
+/// Gives a filing with an ambiguous number that of the claim which it names by ledger id.
+pub(super) fn take_targets_number(
+    context: &mut Context<'_>,
+    submission: &mut Submission,
+    account: &Account,
+) -> Result<(), ContractError> {
     let Some(id) = &submission.new.replaces else {
         let reason = "several claims have this number; give the ledger id of the one that is meant";
         return Err(codes::VALUE.because(reason).at("/filing/replaces"));

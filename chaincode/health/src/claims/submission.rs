@@ -98,6 +98,8 @@ impl Submission {
         let bytes = opening::transient(context, "claim")?;
         let claim: ClaimLines = opening::parse("claim", &bytes)?;
         let annex: Option<FilingAnnex> = opening::optional(context, "annex")?;
+        // The systems have chosen the claim, and are no part of its content.
+        let annex = annex.map(|it| FilingAnnex { number_systems: None, ..it });
         let (schedule, today) =
             (plan_rules::schedule(context, &self.plan)?, calendar::day(context.now()));
         let mut lines = services(&claim, &filing.lines, annex.as_ref(), &schedule, today)?;
@@ -194,6 +196,7 @@ pub(super) fn services(
     check_annex(annex, &lines)?;
     for (line, more) in lines.iter_mut().zip(&annex.lines) {
         line.thousandths = more.thousandths;
+        line.groups.clone_from(&more.groups);
         line.skips_last_day =
             annex.stay.is_some() && i64::from(line.units) == line.until - line.from;
     }
@@ -215,10 +218,15 @@ fn check_annex(annex: &FilingAnnex, lines: &[ServiceLine]) -> Result<(), Contrac
     }
     for (more, line) in annex.lines.iter().zip(lines) {
         if [&more.codes, &more.systems, &more.diagnosis_systems]
-            .iter()
+            .into_iter()
+            .chain(more.groups.iter().flat_map(|it| [&it.codes, &it.systems]))
             .any(|it| it.len() > NAMES_MAX)
         {
             return refuse("a line has too many codes or code systems");
+        }
+        if more.groups.as_ref().is_some_and(|it| line.tags.iter().all(|tag| it.codes.contains(tag)))
+        {
+            return refuse("a line has only the codes of its groups");
         }
         if more.other_payer.is_some_and(|it| it.paid > line.charge) {
             return refuse("the first insurer has paid more for a line than it charges");

@@ -1,19 +1,25 @@
 //! A circle takes each person's status from the main channel.
 
 use carecord_chaincode::{
-    serde_json::{Value, json},
+    serde_json::{Value, from_value, json},
     test_util::{KeyKind, MemoryLedger, TestIdentity},
 };
 use carecord_health::{
     access::{MainChannel, still_granted, value_in_circle},
+    channels::Channel,
+    claims::{
+        opening::{Kind, seal},
+        outcome::EncounterFacts,
+    },
     events::RecordAccess,
     identity::WAIT_SECONDS,
 };
 
 use crate::town::{
-    PUBLISHED, Person, Town, YEAR, act_for, add_record, appoint, grant_to, key_registration, open,
-    opens, random_id, terms,
+    PUBLISHED, Person, Town, YEAR, act_for, add_record, appoint, assert_valid, grant_to,
+    key_registration, open, opens, random_id, terms,
 };
+use crate::{cover, money::Bank};
 
 const CIRCLE: &str = "care-circle-0123456789abcdef0123456789abcdef";
 
@@ -28,7 +34,10 @@ struct Circle {
 
 impl Circle {
     fn new() -> Self {
-        let mut town = Town::new();
+        Self::of(Town::new())
+    }
+
+    fn of(mut town: Town) -> Self {
         let circle =
             MemoryLedger::new(carecord_health::chaincode()).held_to(&PUBLISHED).named(CIRCLE);
         let main = std::mem::replace(&mut town.ledger, circle);
@@ -331,4 +340,54 @@ fn an_ending_on_the_main_channel_stops_mandates_and_requests_in_the_circle() {
     let request = json!({"id": random_id(), "patient": patient.id, "verbs": ["read"],
                          "purposes": ["HPAYMT"], "until": until});
     circle.town.refused(&clerk.identity, &["consent:Request", &request.to_string()], "CR-CC-030");
+}
+
+#[test]
+fn a_claims_flags_count_the_meter_and_the_encounters_of_the_main_channel() {
+    let Bank { town, patient, insurer, .. } = Bank::with(10_000);
+    let mut circle = Circle::of(Town { patient, insurer, ..town });
+    let (doctor, patient, clerk) =
+        (circle.town.author.clone(), circle.patient.clone(), circle.clerk.clone());
+    let new = json!({"payee": doctor.id, "mode": "uni", "currency": "CARE", "rate": "1",
+        "depositPayer": "30", "depositPayee": "0", "expires": circle.town.ledger.now + 86_400});
+    let paid: Channel =
+        circle.on_main(|it| it.ok(&patient.identity, &["channels:Open", &new.to_string()]));
+    let invoice =
+        json!({"hash": "e".repeat(64), "meterSeconds": 600, "extras": "0", "total": "10"});
+    circle
+        .call_main(&doctor.identity, &["channels:Invoice", paid.id.as_str(), &invoice.to_string()]);
+    let facts = json!({"salt": random_id(), "practitioner": doctor.id, "patient": patient.id,
+        "from": 1_699_900_000, "until": 1_699_901_800, "channel": paid.id});
+    let facts: EncounterFacts = from_value(facts).unwrap();
+    let ((bytes, sealed), [own, other]) =
+        (seal(Kind::Encounter, &facts).unwrap(), [random_id(), random_id()]);
+    circle.call_main(
+        &doctor.identity,
+        &["claims:SignEncounter", &other, &patient.id, sealed.as_str()],
+    );
+
+    let (town, key) = (&mut circle.town, doctor.identity.caller().key_hash.clone());
+    let _: Value =
+        town.ok(&town.admin_a.clone(), &["identity:RegisterPractitioner", &doctor.id, &key]);
+    let _: Value =
+        town.ok(&doctor.identity, &["claims:SignEncounter", &own, &patient.id, sealed.as_str()]);
+    let plan = cover::cover(town, &clerk, &patient, cover::terms(), vec![]);
+    for (minutes, flags) in
+        [(10, json!(["unsigned", "overlap"])), (11, json!(["unsigned", "meter", "overlap"]))]
+    {
+        let mut lines = cover::lines(&[(&cover::id(), 100)]);
+        (lines.lines[0].minutes, lines.encounter) = (minutes, Some(facts.clone()));
+        let (mut new, held) = plan.draft(town, &doctor, &patient, lines);
+        new["encounter"] = json!(own);
+        assert_valid(&town.submit_with(
+            &doctor.identity,
+            &["claims:Submit", &new.to_string()],
+            &plan.submission(&held.bytes),
+        ));
+        town.ledger.transient = cover::fields([("claim", &held.bytes), ("other", &bytes)]);
+        let claim: Value =
+            town.ok(&clerk.identity, &["claims:ReportOverlap", held.id.as_str(), &other]);
+        town.ledger.transient.clear();
+        assert_eq!(claim["flags"], flags);
+    }
 }

@@ -4,7 +4,7 @@ use carecord_health::ids::Id;
 use carecord_sdk::fhir::claim::{Filed as Resource, Intent, Refusal, filed, select_insurer};
 use carecord_sdk::fhir::read::Document;
 
-use super::{Batch, Client, Filed, FilingOptions};
+use super::{Batch, Client, Filed, FilingOptions, named_patient};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
@@ -30,6 +30,11 @@ impl Client {
             }
         }
         check_together(&claims, options)?;
+        if let Some(Ok(whose)) = claims.first().map(Resource::whose)
+            && let Some(warning) = named_patient::check(&self.me, whose, patient)?
+        {
+            self.warn(warning);
+        }
         for claim in claims {
             let name = claim.name();
             if let Some((submission, annex)) =

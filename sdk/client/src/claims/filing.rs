@@ -170,11 +170,13 @@ impl<'a> Draft<'a> {
     }
 
     fn with_inputs<T>(&self, call: Call<T>) -> Call<T> {
-        let call = call.keys(&self.keys).transient_json("filing", &self.filing);
+        let call = call
+            .keys(&self.keys)
+            .transient_json("filing", &self.filing)
+            .transient_json("annex", self.annex);
         let Some(record) = &self.record else { return call };
         call.transient("claim", record.lines.bytes.clone())
             .transient("schedule", self.part.schedule.clone())
-            .transient_json("annex", self.annex)
     }
 
     fn record_ids(&self) -> &[Id] {

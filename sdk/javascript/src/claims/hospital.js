@@ -125,7 +125,7 @@ async function prepare(me, paper, patient, bill, ids) {
     payee: payee === "member" ? undefined : payee,
   };
   const key = await planKey(me, paper, patient);
-  const annex = await annexOf(paper.tagKey, bill, clear.services);
+  const annex = await annexOf(paper, bill, clear.services);
   const transient = { keys: [{ patient, keys: [key] }], filing, annex, claim: clear.lines, schedule: paper.schedule };
   return {
     header,

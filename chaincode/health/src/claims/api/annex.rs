@@ -27,6 +27,29 @@ json_object! {
         pub other_allowed: Option<u64>,
         /// One entry for each line of the filing.
         pub lines: Vec<LineAnnex>,
+        /// The identifier systems of its claim numbers. This is all that a void needs.
+        pub number_systems: Option<NumberSystems>,
+    }
+}
+
+json_object! {
+    /// The identifier systems that tell equal claim numbers apart.
+    #[derive(Default)]
+    pub struct NumberSystems {
+        /// That of the filing's own number.
+        pub own: Option<String>,
+        /// That of the first name in its `replaces`.
+        pub replaced: Option<String>,
+    }
+}
+
+json_object! {
+    /// What a service can share with a different one.
+    pub struct ServiceGroups {
+        /// Blinded codes of its groups, such as a revenue code or the code of all medications.
+        pub codes: Vec<Id>,
+        /// The blinded systems of its own codes. Two services of a group can be told apart only in a common system.
+        pub systems: Vec<Id>,
     }
 }
 
@@ -59,6 +82,8 @@ json_object! {
         pub unclear_units: Option<bool>,
         /// The first insurer's result. Either all lines have one, or none has.
         pub other_payer: Option<PriorResult>,
+        /// Absent if each of its codes identifies the service.
+        pub groups: Option<ServiceGroups>,
     }
 }
 

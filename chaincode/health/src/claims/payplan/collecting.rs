@@ -1,10 +1,11 @@
-//! Instalments are paid, marked as late, or demanded all at once.
+//! Instalments are paid, refunded, marked as late, or demanded all at once.
 
 use carecord_chaincode::{Context, ContractError, codes};
 
-use super::{Payment, PaymentPlan, ReceivedInstalment, announce, current, get};
+use super::{Payment, PaymentPlan, ReceivedInstalment, announce, credit, current, get, refunded};
 use crate::{
     claims::{
+        api::InstalmentCredit,
         header::Header,
         instalments::{in_default, is_late, owed},
         keys,
@@ -12,7 +13,7 @@ use crate::{
     },
     error,
     ids::Id,
-    person,
+    person, policy,
     token::{Amount, receipt},
     vocabulary::PlanStatus,
 };
@@ -58,6 +59,33 @@ pub(in crate::claims) fn record(
     }
     let next = next_due(context, &plan, payment.number)?;
     settle(context, plan, next, payment.amount, payment.paid)
+}
+
+/// `RefundInstalments(planId, amount)`: exactly what is overpaid. CARE comes from the caller's account.
+pub(in crate::claims) fn refund(
+    context: &mut Context<'_>,
+    id: Id,
+    amount: u64,
+) -> Result<InstalmentCredit, ContractError> {
+    let (caller, plan) = (person::caller(context)?, get(context, id.clone())?);
+    if person::find(context, &plan.creditor)?.is_none_or(|it| it.msp != caller.msp) {
+        return Err(error::FOREIGN.because("only the organisation that was paid makes a refund"));
+    }
+    let InstalmentCredit { reduction, refund_due } = credit(context, id.clone())?;
+    if amount != refund_due {
+        return Err(codes::VALUE.because(format!("{refund_due} are to be refunded")).at("/amount"));
+    }
+    let (key, sum) = (keys::payment_plan_refund(&id), refunded(context, &plan)? + amount);
+    let (payee, currency) = (&plan.terms.patient, plan.terms.currency);
+    if currency.is_on_ledger() {
+        let amount = Amount(u128::from(amount));
+        let due = receipt::Due { payer: &caller.id, payee, currency, amount, purpose: &id };
+        pay(context, &due, None, "/amount")?;
+    }
+    context.put(&key, &sum)?;
+    policy::protect(context, &caller.msp, &[key])?;
+    announce(context, &id)?;
+    Ok(InstalmentCredit { reduction, refund_due: 0 })
 }
 
 /// The position of instalment `number`, if it is the next to be paid.

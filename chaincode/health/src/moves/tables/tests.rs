@@ -23,6 +23,7 @@ const STAYING: &[&str] = &[
     "question questionpart questionof pool counted countedin countedexactly countedbefore",
     // Claims.
     "claim claimplan enrolment encounter claimauth claimonce claimsum claimcarry claimof payplan",
+    "payplanrefund",
     "payplanof remittance claimindexed claimmigration claimoptions claimcover claimreview claimstate",
     "claimqueue claimrecord claimnumber claimaccount claimcounted claimslot claimdata claimgroup",
     "claimauthlimits claimauthof claimpayees claimremittance claimoverpaid claimrefund claimauthend",

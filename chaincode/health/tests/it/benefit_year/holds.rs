@@ -101,3 +101,43 @@ fn a_second_billing_provider_is_paid_for_the_same_code_after_a_release() {
     insured.change("Release", &second).unwrap();
     assert_eq!(insured.decide(&second).totals.allowed, 900);
 }
+
+/// A service in a code system and a group.
+fn grouped(code: &str, system: &str, group: &str) -> Bill {
+    let groups = ServiceGroups { codes: vec![tag(group)], systems: vec![tag(system)] };
+    visit(code, 900).annexed(|it| it.lines[0].groups = Some(groups))
+}
+
+#[test]
+fn two_services_that_share_a_revenue_code_are_both_paid() {
+    for mut insured in [Insured::new(), Insured::with_rules(&BenefitRules::default()).unwrap()] {
+        for code in ["suture", "x-ray"] {
+            let mut claim = grouped(code, "cpt", "0450");
+            claim.lines.push(Line {
+                tag: tag("0450"),
+                charge: 0,
+                units: 0,
+                ..claim.lines[0].clone()
+            });
+            let paid = insured.process(&claim);
+            assert_eq!(paid.totals.allowed, 900);
+            refused(insured.try_file(&claim.with("number", "again")), paid.entry.claim.id.as_str());
+        }
+        let unnamed = insured.file(&visit("0450", 900));
+        refused(insured.try_decide(&unnamed), "may repeat a service");
+        refused(insured.try_file(&grouped("0450", "cpt", "0450")), "only the codes of its groups");
+    }
+}
+
+#[test]
+fn a_medication_of_the_same_day_in_another_code_system_is_held() {
+    for mut insured in [Insured::new(), Insured::with_rules(&BenefitRules::default()).unwrap()] {
+        for code in ["aspirin", "insulin"] {
+            assert_eq!(insured.process(&grouped(code, "rxnorm", "drug")).totals.allowed, 900);
+        }
+        let recoded = insured.file(&grouped("0002-8215-01", "ndc", "drug"));
+        refused(insured.try_decide(&recoded), "may repeat a service");
+        insured.change("Release", &recoded).unwrap();
+        assert_eq!(insured.decide(&recoded).totals.allowed, 900);
+    }
+}

@@ -160,3 +160,25 @@ fn a_misfiled_claim_is_reversed_and_frees_its_number() {
     assert_eq!(it.decide(&claim.id).overpaid, 16_000);
     assert_eq!(it.deductible_left(), 10_000);
 }
+
+#[test]
+fn billing_systems_with_the_same_claim_number_keep_their_own_claims() {
+    let from = |own: &str, replaced: Option<&str>, bill: Bill| {
+        let systems = NumberSystems { own: Some(own.into()), replaced: replaced.map(Into::into) };
+        bill.annexed(|it| it.number_systems = Some(systems))
+    };
+    let original = |system, charge| from(system, None, bill("7", &[(system, DAY, charge)]));
+    let mut it = Insured::new();
+    let [ward, lab] = ["ward", "lab"].map(|system| it.file(&original(system, 900)));
+    assert_eq!([&ward, &lab].map(|id| it.explain(id).number.unwrap()), ["7", "7@2"]);
+    assert_eq!(it.effect(&original("lab", 900)), "unchanged");
+    assert_eq!(it.file(&original("lab", 800)), lab);
+    assert_eq!(it.file(&from("lab", None, visit("8", 700).replacing("7"))), lab);
+    assert_eq!(it.file(&from("lab", Some("ward"), visit("9", 600).replacing("7"))), ward);
+    let found = it.keyed("FindClaims", json!([]), json!({"number": "7"})).unwrap();
+    assert_eq!(found.as_array().unwrap().len(), 2);
+    refused(it.try_file(&void("7")), "several claims have this number");
+    refused(it.try_file(&visit("10", 500).replacing("7")), "several billing systems");
+    assert_eq!(it.effect(&from("pharmacy", None, void("7"))), "awaitingClaim");
+    assert_eq!(it.file(&from("lab", None, void("7"))), lab);
+}

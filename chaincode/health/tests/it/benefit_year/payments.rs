@@ -116,4 +116,10 @@ fn an_instalment_plan_follows_its_claim() {
         it.by_member("InstalmentCredit", json!([plan])).unwrap(),
         json!({"reduction": 9_300, "refundDue": 3_100})
     );
+    refused(it.by_clerk("RefundInstalments", json!([plan, 3_100])), "that was paid");
+    it.by_doctor("RefundInstalments", json!([plan, 3_100])).unwrap();
+    refused(it.by_doctor("RefundInstalments", json!([plan, 3_100])), "0 are to be refunded");
+    assert_eq!(it.by_member("InstalmentCredit", json!([plan])).unwrap()["refundDue"], 0);
+    // The member has all their CARE again.
+    it.by_member("token:Transfer", json!([it.doctor.id, "CARE", "1000000"])).unwrap();
 }

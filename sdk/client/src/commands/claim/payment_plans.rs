@@ -40,6 +40,8 @@ enum Command {
     Pay(By<paying::Numbered>),
     /// Record an instalment that your hospital has received by bank transfer (practitioner).
     Record(By<paying::Received>),
+    /// Refund overpaid instalments from your CARE, or record their refund by bank transfer (practitioner).
+    Refund(By<paying::Refund>),
     /// Make the rest of a payment plan due, once three unpaid instalments are late (insurer).
     Default(By<Thing>),
     /// List your payment plans (patient, practitioner or insurer).
@@ -89,6 +91,7 @@ impl PaymentPlans {
             }
             Command::Pay(by) => by.act(output, paying::pay).await,
             Command::Record(by) => by.act(output, paying::record).await,
+            Command::Refund(by) => by.act(output, paying::refund).await,
             Command::Default(by) => by.act(output, default).await,
             Command::List(by) => by.act(output, view::list).await,
             Command::Show(by) => by.act(output, show).await,

@@ -11,11 +11,10 @@ use clap::Args;
 use serde_json::{Value, json};
 
 use super::report::{first_failure, plain};
-use crate::claims::Failed;
+use crate::claims::{Failed, named_patient};
 use crate::codes::Code;
 use crate::commands::acting::Acting;
 use crate::error::{Failure, Outcome};
-use crate::wallet::known_id;
 
 #[derive(Debug, Default, Args)]
 pub(super) struct Selection {
@@ -37,6 +36,8 @@ pub(super) struct Tray<'a> {
     awaiting: Vec<String>,
     /// The first that is no failure beside others that are taken.
     passed: Option<Failure>,
+    /// Shown if any claim is taken.
+    warning: Option<&'static str>,
 }
 
 // === impl Tray ===
@@ -50,6 +51,7 @@ impl<'a> Tray<'a> {
             refused: Vec::new(),
             awaiting: Vec::new(),
             passed: None,
+            warning: None,
         }
     }
 
@@ -75,7 +77,7 @@ impl<'a> Tray<'a> {
                 Err(refusal) => self.unread(&claim, &refusal),
             }
         }
-        self.check_patient(&theirs, patient)?;
+        self.warning = self.check_patient(&theirs, patient)?;
         let theirs = theirs.into_iter().map(|(claim, _)| claim);
         let theirs = theirs.filter(|claim| self.is_for(claim, wanted)).collect();
         self.for_insurer(theirs, &selection.insurer)
@@ -149,6 +151,9 @@ impl<'a> Tray<'a> {
 
     /// Says what is left out, and fails if a claim was refused or none is taken.
     pub(super) fn close(self, taken: usize) -> Outcome<()> {
+        if let Some(warning) = self.warning.filter(|_| taken > 0) {
+            self.me.note(warning);
+        }
         let nothing = Failure::new(Code::Argument, "there is no claim in this file")
             .at(self.path.display())
             .hint("give a FHIR R4 file with Claim resources");
@@ -176,8 +181,12 @@ impl<'a> Tray<'a> {
     }
 
     /// Refuses the file if its claims are of several patients, or of one whom the network knows as somebody else.
-    fn check_patient(&self, claims: &[(Filed<'_>, Whose)], patient: &Id) -> Outcome<()> {
-        let Some((first, whose)) = claims.first() else { return Ok(()) };
+    fn check_patient(
+        &self,
+        claims: &[(Filed<'_>, Whose)],
+        patient: &Id,
+    ) -> Outcome<Option<&'static str>> {
+        let Some((first, whose)) = claims.first() else { return Ok(None) };
         let refused = |cause: String| Failure::new(Code::Argument, cause).at(self.path.display());
         let at = |claim: &Filed<'_>| format!("{} in line {}", claim.name(), claim.line());
         if let Some((other, _)) = claims.iter().find(|(_, other)| !other.is(whose)) {
@@ -187,14 +196,8 @@ impl<'a> Tray<'a> {
             ))
             .hint("submit the file once for each patient, with --patient NAME --only Patient/ID"));
         }
-        let mut others = self.me.session.file().users.iter().filter(|user| {
-            let named = |it: &str| whose.names().any(|name| name == it);
-            known_id(user).is_some_and(|id| id != *patient && named(id.as_str()))
-        });
-        others.next().map_or(Ok(()), |_| {
-            Err(refused(format!("Claim.patient of {} has another patient's id", at(first)))
-                .hint("name that patient with --patient"))
-        })
+        let checked = named_patient::check(self.me, whose, patient);
+        checked.map_err(|it| it.at(format!("{}: {}", self.path.display(), at(first))))
     }
 
     fn named(&mut self, claim: &Filed<'_>, line: usize, failure: Failure) -> Failure {

@@ -1,13 +1,15 @@
 //! The facts of a claim that select its benefits: place of service, revenue codes and the inpatient stay.
 
-use carecord_health::claims::api::{FilingAnnex, FilingLine, InpatientStay, LineAnnex, OtherPayer};
+use carecord_health::claims::api::{
+    FilingAnnex, FilingLine, InpatientStay, LineAnnex, OtherPayer, ServiceGroups,
+};
 use carecord_health::claims::code_forms::REVENUE;
 use carecord_health::claims::terms::tag;
 use carecord_health::claims::trial::Sample;
 
 use super::field::{Element, Refusal};
 use super::{ServiceLine, Submission, Tariff, codes, correction, days, lines, other_payer, price};
-use crate::fhir::code_systems::{self, canonical, split};
+use crate::fhir::code_systems::{self, canonical, spellings, split};
 use crate::words::{is_one_of, mentions};
 
 /// CMS place-of-service codes.
@@ -21,6 +23,8 @@ const BILL_PLACES: [(&str, &str); 4] =
     [("11", INPATIENT), ("13", OUTPATIENT), ("21", NURSING), ("83", "24")];
 /// Parts of the extension URLs and categories that mark what the member has paid.
 const PATIENT_PAID: &str = "patientpaid paidbypatient patientamountpaid";
+/// The group of everything that has an NDC or an RxNorm code.
+const MEDICATIONS: &str = "group|medication";
 
 impl Submission {
     /// Its blinded form under a plan's key. The annex has only what the submission itself says.
@@ -36,6 +40,7 @@ impl Submission {
             codes: tags(&code_systems::counterparts(&it.codes)),
             systems: tags(&code_systems::systems_of(&it.codes)),
             diagnosis_systems: tags(&code_systems::systems_of(&it.diagnoses)),
+            groups: groups(key, &it.codes, &it.codes),
             ..LineAnnex::default()
         };
         Sample {
@@ -76,6 +81,7 @@ pub(super) fn read(
         let may_be_nights = is_room_line(&revenue[position])
             && (has_unlisted_nights || read.line.until > read.line.from + 1);
         line.unclear_units = has_unclear_units(&read.item, may_be_nights)?.then_some(true);
+        line.groups = groups(key, &read.line.codes, &read.written);
         line.place = place.map(|it| tag(key, &code_systems::place(&it)));
         line.codes.extend(revenue[position].iter().map(|it| tag(key, &format!("{REVENUE}|{it}"))));
         (line.thousandths, line.other_payer) = (read.thousandths, results.get(position).copied());
@@ -88,6 +94,25 @@ pub(super) fn read(
     annex.other_allowed = other_payer::allowed(claim, &tariff.currency)?;
     annex.patient_paid = patient_paid(claim, tariff)?;
     Ok(annex)
+}
+
+/// What a line can share with a different service: a revenue code, a code that it has only for a rule, or being a medication.
+fn groups(key: &[u8; 32], codes: &[String], written: &[String]) -> Option<ServiceGroups> {
+    let is_revenue = |code: &&String| split(&canonical(code)).0 == REVENUE;
+    let mut own = Vec::from_iter(written.iter().filter(|it| !is_revenue(it)).cloned());
+    if own.is_empty() {
+        own = written.to_vec();
+    }
+    let systems = code_systems::systems_of(&own);
+    let drug_systems = code_systems::systems_of(&["ndc|".to_owned(), "rxnorm|".to_owned()]);
+    let is_drug = drug_systems.iter().any(|it| systems.contains(it));
+    let spelt =
+        Vec::from_iter(own.iter().flat_map(|it| spellings(it).into_iter().chain([canonical(it)])));
+    let shared = codes.iter().filter(|it| !own.contains(it) && !spelt.contains(it));
+    let shared = shared.map(String::as_str).chain(is_drug.then_some(MEDICATIONS));
+    let codes = Vec::from_iter(shared.map(|it| tag(key, it)));
+    (!codes.is_empty())
+        .then(|| ServiceGroups { codes, systems: systems.iter().map(|it| tag(key, it)).collect() })
 }
 
 /// A price may be for 15 minutes or for one, and a room without a quantity may be billed for one night or for all.

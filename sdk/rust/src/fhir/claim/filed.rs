@@ -169,7 +169,9 @@ impl<'a> Filed<'a> {
             Action::Void => FilingAnnex::default(),
             _ => annex::read(&self.element()?, &submission, tariff)?,
         };
-        Ok((submission, annex))
+        let systems =
+            identity::systems(&self.element()?, &submission.number, submission.replaces.first())?;
+        Ok((submission, FilingAnnex { number_systems: Some(systems), ..annex }))
     }
 
     fn read(&self, tariff: &Tariff, has_annex: bool) -> Result<Submission, Refusal> {

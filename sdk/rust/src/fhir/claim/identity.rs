@@ -1,5 +1,7 @@
 //! The names of a claim, and when it was created.
 
+use carecord_health::claims::api::NumberSystems;
+
 use super::field::{Element, Refusal};
 use super::{codes, party};
 use crate::fhir::code_systems::{distinct, split};
@@ -14,14 +16,47 @@ const SHARED_IDENTIFIERS: &str = "mr mb sn ss vn npi tax";
 
 /// The values of the identifiers that can be the claim's number.
 pub(super) fn identifiers(claim: &Element<'_>) -> Result<Vec<String>, Refusal> {
-    let mut values = Vec::new();
+    own_identifiers(claim)?.iter().filter_map(|it| it.text("value").transpose()).collect()
+}
+
+fn own_identifiers<'a>(claim: &Element<'a>) -> Result<Vec<Element<'a>>, Refusal> {
+    let mut own = Vec::new();
     for identifier in claim.elements("identifier")? {
         let is_old = identifier.text("use")?.as_deref() == Some("old");
         if !is_old && !codes::is_one_of(&identifier, "type", SHARED_IDENTIFIERS)? {
-            values.extend(identifier.text("value")?);
+            own.push(identifier);
         }
     }
-    Ok(values)
+    Ok(own)
+}
+
+/// The systems that the claim states for its own number, and for the number that it replaces.
+pub(super) fn systems(
+    claim: &Element<'_>,
+    number: &str,
+    replaced: Option<&String>,
+) -> Result<NumberSystems, Refusal> {
+    let coded = |all: Vec<Element<'_>>| -> Result<Vec<String>, Refusal> {
+        all.iter().filter_map(|it| party::identifier(it).transpose()).collect()
+    };
+    let mut referred = Vec::new();
+    for related in claim.elements("related")?.iter().filter(|_| replaced.is_some()) {
+        let Some(other) = related.element("claim")? else { continue };
+        referred.extend(coded(Vec::from_iter(other.element("identifier")?))?);
+        referred.extend(other.text("reference")?.as_deref().and_then(party::searched));
+        if let Some(found) = other.follow("Claim")? {
+            referred.extend(coded(own_identifiers(&found)?)?);
+        }
+    }
+    let own = system_of(&coded(own_identifiers(claim)?)?, number);
+    Ok(NumberSystems { own, replaced: replaced.and_then(|it| system_of(&referred, it)) })
+}
+
+/// The same with `http` or `https`, and with or without a final slash.
+fn system_of(identifiers: &[String], value: &str) -> Option<String> {
+    let (system, _) = identifiers.iter().map(|it| split(it)).find(|it| it.1 == value)?;
+    let system = system.split_once("://").map_or(system, |it| it.1).trim_end_matches('/');
+    (!system.is_empty()).then(|| system.to_ascii_lowercase())
 }
 
 /// The first identifier, or else the resource id.

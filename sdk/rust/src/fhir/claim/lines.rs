@@ -19,6 +19,8 @@ pub(in crate::fhir) const SUB_SITE: &str = "subSite:";
 pub(super) struct ReadLine<'a> {
     pub(super) line: ServiceLine,
     pub(super) item: Element<'a>,
+    /// The service's own codes, as the claim spells them.
+    pub(super) written: Vec<String>,
     pub(super) thousandths: Option<u64>,
 }
 
@@ -45,7 +47,7 @@ pub(super) fn with_items<'a>(
             let (sequence, modifiers) = (sequence.unwrap_or(place), modifiers(&elements)?);
             let line =
                 ServiceLine { sequence, codes, modifiers, diagnoses, from, until, units, charge };
-            lines.push(ReadLine { line, item: item.clone(), thousandths });
+            lines.push(ReadLine { line, item: item.clone(), written, thousandths });
         }
     }
     Ok(lines)

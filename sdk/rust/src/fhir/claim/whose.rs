@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::codes;
 use super::field::{Element, Refusal};
 use super::party::identifier as number;
 use crate::fhir::read::{Document, Resource, Target};
@@ -13,6 +14,7 @@ pub struct Whose {
     key: String,
     /// By what people may call them.
     names: Vec<String>,
+    record_numbers: Vec<String>,
 }
 
 /// The patients of a file by their identifiers; none for a number that several have.
@@ -32,6 +34,11 @@ impl Whose {
     /// The reference, the id and the identifiers under which the file has the patient.
     pub fn names(&self) -> impl Iterator<Item = &str> {
         self.names.iter().map(String::as_str)
+    }
+
+    /// The values of the patient's identifiers of the type `MR`.
+    pub fn record_numbers(&self) -> &[String] {
+        &self.record_numbers
     }
 }
 
@@ -85,7 +92,13 @@ impl<'a> Patients<'a> {
         }
         let ends = names.iter().filter_map(|name| name.rsplit(['/', '|', ':']).next());
         let ends: Vec<String> = ends.map(str::to_owned).collect();
-        Ok(Whose { key, names: [names, ends].concat() })
+        let listed =
+            found.and_then(|it| Element::of(self.document, it).ok()?.elements("identifier").ok());
+        let identifiers =
+            patient.element("identifier")?.into_iter().chain(listed.unwrap_or_default());
+        let typed = identifiers.filter(|it| codes::is_one_of(it, "type", "mr") == Ok(true));
+        let record_numbers = typed.filter_map(|it| it.text("value").ok()?).collect();
+        Ok(Whose { key, names: [names, ends].concat(), record_numbers })
     }
 
     /// The address of a patient who is not in the file.

@@ -658,3 +658,8 @@ pub fn record_refund(refund: &model::claims::api::OverpaymentRefund) -> Call<mod
 pub fn instalment_credit(plan_id: &model::ids::Id) -> Call<model::claims::api::InstalmentCredit> {
     Call::evaluate("claims:InstalmentCredit", vec![encode(plan_id)])
 }
+
+/// Refunds overpaid instalments in CARE, or records their refund by bank.
+pub fn refund_instalments(plan_id: &model::ids::Id, amount: u64) -> Call<model::claims::api::InstalmentCredit> {
+    Call::submit("claims:RefundInstalments", vec![encode(plan_id), encode(&amount)])
+}

@@ -38,6 +38,15 @@ pub(super) struct Received {
     on: Option<i64>,
 }
 
+#[derive(Debug, Args)]
+pub(super) struct Refund {
+    #[command(flatten)]
+    plan: Thing,
+    /// The amount, in minor units. It must equal what `show` reports as overpaid.
+    #[arg(long)]
+    amount: u64,
+}
+
 pub(super) async fn pay(me: &Acting, Numbered { plan, number }: Numbered) -> Outcome<()> {
     let (there, mut plan) = find(me, &plan, AGREED).await?;
     if !plan.terms.currency.is_on_ledger() {
@@ -77,6 +86,14 @@ pub(super) async fn record(me: &Acting, step: Received) -> Outcome<()> {
         plan = submit(&there, calls::record_instalment(&received)).await?;
     }
     view::show(me, &plan, None);
+    Ok(())
+}
+
+pub(super) async fn refund(me: &Acting, Refund { plan, amount }: Refund) -> Outcome<()> {
+    let (there, plan) = find(me, &plan, AGREED).await?;
+    let call = calls::refund_instalments(&plan.terms.id, amount);
+    let credit = Box::pin(there.change(async |it| it.call(call.clone()).await)).await?;
+    view::show(me, &plan, Some(&credit));
     Ok(())
 }
 

@@ -117,3 +117,12 @@ fn a_draft_a_cancelled_request_and_a_replaced_claim_void_nothing() {
         assert!(matches!(filed(&document(&claim(fields)))[0].intent(), Ok(Intent::Skip(_))));
     }
 }
+
+#[test]
+fn a_void_has_the_systems_of_both_numbers() {
+    let earlier = json!({"identifier": {"system": "http://ward.example", "value": "7"}});
+    let file = document(&claim(json!({"status": "cancelled", "related": [{"claim": earlier}],
+        "identifier": [{"system": "https://lab.example/", "value": "7"}]})));
+    let systems = filed(&file)[0].annexed(&tariff(&[])).unwrap().1.number_systems.unwrap();
+    assert_eq!([systems.own.unwrap(), systems.replaced.unwrap()], ["lab.example", "ward.example"]);
+}

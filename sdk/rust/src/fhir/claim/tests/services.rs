@@ -100,3 +100,29 @@ fn a_request_has_the_dates_and_units_of_its_items() {
         requested.iter().map(|it| format!("{}..{} x{}", day(it.from), day(it.until), it.units));
     assert_eq!(Vec::from_iter(got), ["2024-03-05..2024-03-05 x4", "2024-06-01.. x1", ".. x2"]);
 }
+
+#[test]
+fn codes_that_other_services_share_are_groups() {
+    let revenue = carecord_health::claims::code_forms::REVENUE;
+    let (emergency, centre) =
+        (format!("{revenue}|0450"), json!({"system": revenue, "code": "0450"}));
+    let groups = |more: Value| {
+        let file = document(&claim(json!({"item": [with(priced("surgery", 10), more)]})));
+        let (_, mut annex) = filed(&file)[0].annexed(&tariff(&[SURGERY, &emergency])).unwrap();
+        annex.lines.remove(0).groups
+    };
+    let coded = |coding: Value| groups(json!({"productOrService": {"coding": [coding]}}));
+    assert_eq!(groups(json!({})), None);
+    assert_eq!(
+        groups(json!({"revenue": {"coding": [centre]}})).unwrap().codes,
+        [tag(&KEY, &emergency)]
+    );
+    assert_eq!(coded(centre), None);
+    let [ndc, rxnorm] =
+        ["ndc", "rxnorm"].map(|it| coded(json!({"system": it, "code": "1"})).unwrap());
+    assert_eq!(
+        [ndc.codes, rxnorm.codes],
+        [[tag(&KEY, "group|medication")], [tag(&KEY, "group|medication")]]
+    );
+    assert_ne!(ndc.systems, rxnorm.systems);
+}
