@@ -91,8 +91,18 @@ test("a slot with a fee is offered only if it can be booked", async () => {
   await assert.rejects(colleague.offerSlots([last], { rate: 1 }), /P-256 signing key/);
   await doctor.offerSlots([last], { rate: 1 });
   await doctor.offerSlots([late], { rate: 0 });
-  await fund({ net }, alice.person, 30);
+  await fund({ net }, alice.person, 60);
   for (const { id } of [last, late]) assert.equal((await alice.book(randomId(), id)).status, "confirmed");
+});
+
+test("a patient cannot take the deposit back while a correct invoice is due", async () => {
+  const slot = slotAt(0.25);
+  await doctor.offerSlots([slot], { rate: 1 });
+  const { id } = await alice.book(randomId(), slot.id);
+  await alice.checkIn(id);
+  for (const step of ["start", "stop", "invoice"]) await net.run("visit", step, id, "--as", "doctor-a");
+  const refusal = await net.run("visit", "refund", id, "--as", "alice").catch((it) => it.stdout + it.stderr);
+  assert.match(refusal, /its invoice is due/);
 });
 
 test("only its clinician changes a location, and others need its id", async () => {

@@ -102,14 +102,18 @@ pub(super) async fn pay(me: &Acting, step: Extras) -> Outcome<()> {
 }
 
 /// Ends the channel of a visit that is not to be paid: at once as its practitioner; as its patient in two steps, with time between in
-/// which the practitioner can object, and only if the visit did not take place or the channel's time is over.
+/// which the practitioner can object, and only if the visit did not take place or the channel has expired without an invoice that is due.
 pub(super) async fn refund(me: &Acting, thing: Thing) -> Outcome<()> {
     let (visit, mut channel) = unpaid(me, thing.id.as_deref(), &REFUNDED).await?;
     let owed = visit.status == MatchStatus::Done && channel.payer == *me.own_id();
+    if owed && channel.is_open() && is_invoice_due(&visit, &channel)? {
+        return Err(Failure::new(Code::Argument, "this visit took place, and its invoice is due")
+            .hint("`carecord visit pay` pays it, and returns the rest of the deposit"));
+    }
     if owed && now_unix_s() < channel.expires {
         let until = moment(channel.expires);
         return Err(Failure::new(Code::Argument, "this visit took place").hint(format!(
-            "pay it, or ask the practitioner to run `carecord visit refund`. From {until} you can run that yourself"
+            "pay it, or ask the practitioner to run `carecord visit refund`. Without a correct invoice, you can run that yourself from {until}"
         )));
     }
     match channel.closing.as_ref().map(|closing| closing.dispute_until) {
@@ -144,6 +148,12 @@ pub(super) async fn refund(me: &Acting, thing: Thing) -> Outcome<()> {
         me.note(&format!("until {until} the practitioner can object; run this again then"));
     }
     Ok(())
+}
+
+/// Whether there is an invoice that asks for no more than the recorded time costs.
+fn is_invoice_due(visit: &Match, channel: &Channel) -> Outcome<bool> {
+    let agreed = price(visit, channel, Amount::ZERO)?;
+    Ok(channel.invoice.as_ref().is_some_and(|it| it.total <= agreed))
 }
 
 /// How many seconds a visit took; one that began has a begun minute.
