@@ -17,10 +17,20 @@ impl Ledger {
         Self(gateway.network(channel).contract(carecord_health::NAME).routed())
     }
 
-    /// The ledger of the channel that has a record. `None` if two channels have its id, or if it may be on one that does not answer.
-    pub(crate) async fn with_record(&self, record: &Id) -> Outcome<Option<Self>> {
+    /// The ledger of the channel that has a record. If two channels have its id, the patient decides.
+    ///
+    /// `None` if that patient is unknown, or if the record may be on a channel that does not answer.
+    pub(crate) async fn with_record(
+        &self,
+        record: &Id,
+        patient: Option<&Id>,
+    ) -> Outcome<Option<Self>> {
         let find = || async {
-            match Box::pin(self.0.for_object("record", record.as_str())).await {
+            let found = match patient {
+                Some(patient) => Box::pin(self.0.for_patient(patient)).await,
+                None => Box::pin(self.0.for_object("record", record.as_str())).await,
+            };
+            match found {
                 Err(error) if error.is_ambiguous_id() || !error.missing_homes().is_empty() => {
                     Ok(None)
                 }

@@ -34,10 +34,19 @@ const DIRECTORY: &str = "passports";
 /// An issuer's key, and a revocation id under it.
 pub(crate) type Revocation = (KeyHash, Id);
 
+/// What a passport was made from.
+#[derive(Clone, Serialize, Deserialize)]
+struct Certified {
+    certifies: CertifiedVersion,
+    /// A record's id is unique only on its patient's channel. Earlier releases named no patient.
+    patient: Option<Id>,
+}
+
 #[derive(Deserialize)]
 pub(crate) struct Registration {
     rid: Id,
-    certifies: CertifiedVersion,
+    #[serde(flatten)]
+    certified: Certified,
 }
 
 /// The content of one file.
@@ -45,14 +54,15 @@ pub(crate) struct Registration {
 struct Stored {
     issuer: KeyHash,
     rid: Id,
-    certifies: CertifiedVersion,
+    #[serde(flatten)]
+    certified: Certified,
 }
 
 /// The registered passports that are not yet revoked on the ledger.
 pub(crate) struct Passports {
     known_lapsed: Mutex<BTreeSet<Revocation>>,
     directory: PathBuf,
-    by_issuer: Mutex<BTreeMap<KeyHash, BTreeMap<Id, CertifiedVersion>>>,
+    by_issuer: Mutex<BTreeMap<KeyHash, BTreeMap<Id, Certified>>>,
 }
 
 impl Passports {
@@ -60,9 +70,9 @@ impl Passports {
         let (directory, mut by_issuer) =
             (home.join(DIRECTORY), BTreeMap::<_, BTreeMap<_, _>>::new());
         for path in crate::members::json_files(&directory)? {
-            let Stored { issuer, rid, certifies } = serde_json::from_str(&read_text(&path)?)
+            let Stored { issuer, rid, certified } = serde_json::from_str(&read_text(&path)?)
                 .map_err(|error| Failure::new(Code::File, error).at(path.display()))?;
-            by_issuer.entry(issuer).or_default().insert(rid, certifies);
+            by_issuer.entry(issuer).or_default().insert(rid, certified);
         }
         Ok(Self { directory, by_issuer: Mutex::new(by_issuer), known_lapsed: Mutex::default() })
     }
@@ -78,7 +88,7 @@ impl Passports {
         Ok(lapsed)
     }
 
-    fn registered(&self) -> Vec<(Revocation, CertifiedVersion)> {
+    fn registered(&self) -> Vec<(Revocation, Certified)> {
         let mut all = Vec::new();
         for (issuer, passports) in self.by_issuer.lock().iter() {
             all.extend(
@@ -93,14 +103,14 @@ impl Passports {
         let mut by_issuer = self.by_issuer.lock();
         let passports = by_issuer.entry(stored.issuer.clone()).or_default();
         if let Some(known) = passports.get(&stored.rid) {
-            return Ok(*known == stored.certifies);
+            return Ok(known.certifies == stored.certified.certifies);
         }
         if passports.len() >= PASSPORTS_PER_ISSUER {
             return Err(Refusal::TooMany("this issuer has as many passports as a portal follows"));
         }
         let text = serde_json::to_vec(&stored).expect("it is plain data");
         replace_secret(&self.path(&stored.issuer, &stored.rid), &text)?;
-        passports.insert(stored.rid, stored.certifies);
+        passports.insert(stored.rid, stored.certified);
         Ok(true)
     }
 
@@ -119,7 +129,7 @@ impl Passports {
 /// By an active issuer of this portal's hospital, or one whose passports name this portal.
 pub(crate) async fn register(
     State(portal): State<Arc<Portal>>,
-    Signed(key, Registration { rid, certifies }): Signed<Registration>,
+    Signed(key, Registration { rid, certified }): Signed<Registration>,
 ) -> Answer<Json<Value>> {
     let view = portal.folder.view();
     let is_served = |it: &Issuer| {
@@ -132,7 +142,7 @@ pub(crate) async fn register(
     {
         return Err(Refusal::Forbidden("the caller is no active issuer of this portal"));
     }
-    let stored = Stored { issuer: key.hash, rid, certifies };
+    let stored = Stored { issuer: key.hash, rid, certified };
     let is_registered = portal.at_work(move |it| it.passports.add(stored)).await?;
     Ok(Json(json!({"registered": is_registered})))
 }

@@ -7,12 +7,12 @@ use carecord_health::passport::{CHECKED_MAX, CertifiedVersion};
 use futures::future::try_join_all;
 use serde_json::json;
 
-use super::Revocation;
+use super::{Certified, Revocation};
 use crate::ledger::Ledger;
 
 const LOOKUPS_AT_ONCE: usize = 32;
 
-type Passport = (Revocation, CertifiedVersion);
+type Passport = (Revocation, Certified);
 
 /// Skips home channels that do not answer, so that one hospital's outage stops no other's revocations.
 pub(super) async fn find(main: &Ledger, passports: &[Passport]) -> Outcome<BTreeSet<Revocation>> {
@@ -37,7 +37,9 @@ async fn by_channel(
 ) -> Outcome<BTreeMap<String, (Ledger, Vec<Passport>)>> {
     let mut groups = BTreeMap::new();
     for some in passports.chunks(LOOKUPS_AT_ONCE) {
-        let lookups = Vec::from_iter(some.iter().map(|it| main.with_record(&it.1.record)));
+        let lookups = Vec::from_iter(
+            some.iter().map(|it| main.with_record(&it.1.certifies.record, it.1.patient.as_ref())),
+        );
         let ledgers = try_join_all(lookups).await?;
         for (passport, ledger) in some.iter().zip(ledgers) {
             let Some(ledger) = ledger else { continue };
@@ -51,10 +53,10 @@ async fn by_channel(
 async fn on_channel(ledger: &Ledger, passports: &[Passport]) -> Outcome<Vec<Revocation>> {
     let mut lapsed = Vec::new();
     for batch in passports.chunks(CHECKED_MAX) {
-        let versions = json!(Vec::from_iter(batch.iter().map(|(_, certified)| certified)));
+        let versions = json!(Vec::from_iter(batch.iter().map(|(_, it)| &it.certifies)));
         let ended: Vec<CertifiedVersion> =
             ledger.ask("passport:Lapsed", &[&versions.to_string()]).await?;
-        let found = batch.iter().filter(|(_, certified)| ended.contains(certified));
+        let found = batch.iter().filter(|(_, it)| ended.contains(&it.certifies));
         lapsed.extend(found.map(|(revocation, _)| revocation.clone()));
     }
     Ok(lapsed)

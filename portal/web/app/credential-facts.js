@@ -1,6 +1,7 @@
 // The vaccinations, test results and recoveries in a health credential, as plain text.
 
 import { nameAndCode } from "./codes.js";
+import { exactText } from "./sdk/decimals.js";
 import { list, object, text } from "./sdk.js";
 import { day, t } from "./texts.js";
 import { said } from "./words.js";
@@ -64,7 +65,7 @@ export const dayOrText = (written) =>
 /** @param {Json} resource */
 function resultOf({ valueQuantity, valueCodeableConcept, valueString, valueInteger }) {
   const { comparator, value, unit, code } = object(valueQuantity);
-  if (value !== undefined) return `${text(comparator)}${text(value)} ${text(unit ?? code)}`.trim();
+  if (value !== undefined) return `${text(comparator)}${exactText(valueQuantity, "value")} ${text(unit ?? code)}`.trim();
   return said(RESULTS, concept(valueCodeableConcept)) || text(valueString ?? valueInteger);
 }
 

@@ -6,6 +6,7 @@ import { random, randomId } from "../src/bytes.js";
 import { unreachable } from "../src/error.js";
 import { base45, unbase45 } from "../src/formats/base45.js";
 import { uncbor } from "../src/formats/cbor.js";
+import { exactText } from "../src/formats/decimals.js";
 import { packed } from "../src/formats/zip.js";
 import { handOut } from "../src/health/keepers.js";
 import { connect, textOf, unhex, utf8 } from "../src/index.js";
@@ -59,6 +60,14 @@ async function correct(id, resource) {
   const committed = await doctor.noted("records:AddVersion", version);
   await handOut(doctor, { record: committed.answer, dataKey, committed }, await doctor.agreed.consent.recipientsOf(id));
 }
+
+test("a result keeps its trailing zeros", async () => {
+  const result = { ...SWAB, valueCodeableConcept: undefined, valueQuantity: { value: 1.5, unit: '"2.0"' } };
+  const content = utf8(JSON.stringify(result).replace('"value":1.5', '"value":1.50'));
+  const { text } = await issue((await doctor.records.add(content, { patient: alice.id })).id);
+  const { valueQuantity } = (await verifyPassports(text, await trust()))[0].facts[0];
+  assert.deepEqual([valueQuantity, exactText(valueQuantity, "value")], [result.valueQuantity, "1.50"]);
+});
 
 test("a passport of either format is its patient's record, and says what the clinician's record says", async () => {
   const [id, trusted] = [await stored(VACCINATION), await trust()];

@@ -2,10 +2,10 @@
 
 /** @typedef {{ [name: string]: unknown }} Json */
 
-/** @param {string} text @returns {unknown} nothing if it is no JSON */
-export function jsonIn(text) {
+/** @param {string} text @param {(text: string) => unknown} parse @returns {unknown} nothing if it is no JSON */
+export function jsonIn(text, parse = JSON.parse) {
   try {
-    return JSON.parse(text.replace(/^\ufeff/, ""));
+    return parse(text.replace(/^\ufeff/, ""));
   } catch {
     return undefined;
   }

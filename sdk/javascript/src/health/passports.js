@@ -3,7 +3,7 @@
 import { base64, hex, randomId, savedText, unbase64, unhex, utf8 } from "../bytes.js";
 import { sha256 } from "../crypto/hash.js";
 import { hasCode, invalid } from "../error.js";
-import { jsonIn } from "../formats/json.js";
+import { exactJsonIn } from "../formats/decimals.js";
 import { certifiable, checkHolder } from "../passport/bundle.js";
 import { makeEuCertificate } from "../passport/eu-certificate.js";
 import { makeHealthCard } from "../passport/health-card.js";
@@ -56,7 +56,8 @@ async function issue(me, id, { holder, title, facts: places, eu, portal }, plan)
   if (issuer?.standing !== "active") throw uncertifiable("the caller's hospital has not named them an issuer");
   const { record, content } = await me.records.open(id, "TREAT");
   await me.forPatient(record.owner, (there) => checkWriters(there, record));
-  const facts = certifiable(jsonIn(savedText(content)), now).facts.filter((_, at) => places?.includes(at) ?? true);
+  const found = certifiable(exactJsonIn(savedText(content)), now);
+  const facts = found.facts.filter((_, at) => places?.includes(at) ?? true);
   if (!facts.length)
     throw uncertifiable(
       "the record has no completed vaccination or final result of one patient in FHIR, with code and date and without reservation",
@@ -108,10 +109,10 @@ export const revokePassport = async (me, { spki, rid }) =>
  * A revocation id that the portal knows to stand for this version of the record.
  * @param {Person} me @param {Issuer} issuer @param {Record} record @param {Portal} portal
  */
-async function registeredId(me, issuer, { id, version }, portal) {
+async function registeredId(me, issuer, { id, version, owner }, portal) {
   const asker = { spki: unbase64(issuer.spki), key: me.gateway.identity.key };
   const register = async (/** @type {string} */ rid) =>
-    (await portal.ask("passport", { rid, certifies: { record: id, version } }, asker)).registered;
+    (await portal.ask("passport", { rid, patient: owner, certifies: { record: id, version } }, asker)).registered;
   const [first] = await unrevoked(me, issuer, id);
   if (await register(first)) return first;
   // Passports of an earlier version have this id. They have lapsed, and the ledger has not been told yet.

@@ -1,6 +1,7 @@
 // The FHIR inside a health card: what a record gives for one, and what a verifier asks of it.
 
 import { hasCome } from "../formats/date.js";
+import { withDigitsOf } from "../formats/decimals.js";
 import { inside, list, object, text } from "../formats/json.js";
 import { uncertifiable, unreadable } from "./refusals.js";
 
@@ -125,5 +126,5 @@ function without(value) {
     .map(([name, it]) => /** @type {const} */ ([name, needless.includes(name) ? undefined : without(it)]))
     .filter(([, it]) => it !== undefined);
   if (!kept.length) return undefined;
-  return Array.isArray(value) ? kept.map(([, it]) => it) : Object.fromEntries(kept);
+  return Array.isArray(value) ? kept.map(([, it]) => it) : withDigitsOf(Object.fromEntries(kept), value);
 }

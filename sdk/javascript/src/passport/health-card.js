@@ -2,6 +2,7 @@
 
 import { base64url, textOf, unbase64, utf8 } from "../bytes.js";
 import { sideBySide } from "../crypto/signature.js";
+import { exactJson, parseExactly } from "../formats/decimals.js";
 import { jsonIn, list, object, text, texts } from "../formats/json.js";
 import { packed, unpacked } from "../formats/zip.js";
 import { bundleOf, checkBundle, codesOf, holderOf } from "./bundle.js";
@@ -25,7 +26,7 @@ export async function makeHealthCard({ iss, spki, key, rid, now, issued = now },
   const credentialSubject = { fhirVersion: "4.0.1", fhirBundle: bundleOf(holder, facts) };
   const vc = { type: typesOf(facts), credentialSubject, rid: base64url(rid) };
   const header = utf8(JSON.stringify({ zip: "DEF", alg: "ES256", kid: await thumbprint(spki) }));
-  const payload = await packed(utf8(JSON.stringify({ iss, nbf: issued, vc })), "deflate-raw");
+  const payload = await packed(utf8(exactJson({ iss, nbf: issued, vc })), "deflate-raw");
   const signed = `${base64url(header)}.${base64url(payload)}`;
   const signature = sideBySide(await key.sign(utf8(signed)), 32);
   return JSON.stringify({ verifiableCredential: [`${signed}.${base64url(signature)}`] });
@@ -86,7 +87,7 @@ async function opened(jws) {
     throw unreadable("its header is not that of a health card", "header");
   if (signature.length !== 86) throw unreadable("its signature has not 64 bytes", "signature");
   const bytes = await reading("compression", () => unpacked(unbase64(packedPayload), "deflate-raw", PAYLOAD_BYTES_MAX));
-  const payload = await reading("payload", () => object(JSON.parse(textOf(bytes))));
+  const payload = await reading("payload", () => object(parseExactly(textOf(bytes))));
   const isPadded = textOf(bytes.subarray(0, 1)) + textOf(bytes.subarray(-1)) !== "{}";
   return { kid, signed: utf8(`${head}.${packedPayload}`), signature: unbase64(signature), payload, isPadded };
 }

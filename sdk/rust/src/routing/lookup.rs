@@ -140,6 +140,13 @@ impl Router {
     }
 }
 
+impl Contract {
+    /// A routed contract, pinned to the channel that has a patient's care.
+    pub async fn for_patient(&self, patient: &Id) -> Result<Self, Error> {
+        Ok(self.first_choice(&Target::Patient(patient.clone())).await?.0)
+    }
+}
+
 /// Whether a channel has an object. With `org`, only that organisation's peer may answer.
 pub(crate) async fn has(
     network: &Network,

@@ -5,8 +5,9 @@ import { describeFact } from "../../credential-facts.js";
 import { h } from "../../dom.js";
 import { box, button, choice, field, form } from "../../forms.js";
 import { actions, faint, folded } from "../../parts.js";
+import { exactJsonIn } from "../../sdk/decimals.js";
 import { certifiable, isForEu, issuePassport, issuerOf, revokePassportsOf } from "../../sdk/passports.js";
-import { jsonIn, savedText } from "../../sdk.js";
+import { savedText } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { t } from "../../texts.js";
 
@@ -18,7 +19,7 @@ const DOSES = { type: "number", min: 1, max: 9, required: false };
 
 /** @param {Session} me @param {Listed} record @param {Bytes} content */
 export async function issuing(me, record, content) {
-  const { facts, holder } = certifiable(jsonIn(savedText(content)), me.now());
+  const { facts, holder } = certifiable(exactJsonIn(savedText(content)), me.now());
   const issuer = facts.length && record.author !== record.owner && (await issuerOf(me.person));
   if (!issuer) return undefined;
   const fields = [

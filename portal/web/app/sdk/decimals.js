@@ -1,0 +1,1 @@
+export * from "../../../../sdk/javascript/src/formats/decimals.js";
