@@ -100,6 +100,7 @@ test("an author cannot change a title, and a patient's is known as hers and keep
   await net.run("record", "title", id, "Hers", "--as", "alice");
   const { card, retitled } = await listed();
   assert.deepEqual([card, retitled], [{ title: "Hers", date: "2020-01-31" }, true]);
+  assert.deepEqual((await net.run("record", "list", "--as", "doctor-a")).retitled, [id]);
   await alice.consent.revoke(given);
 });
 

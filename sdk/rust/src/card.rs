@@ -16,7 +16,7 @@ const FORMAT: u8 = 1;
 const STEP_BYTES: usize = 256;
 
 /// A record's card.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Eq, Serialize, Deserialize)]
 pub struct Card {
     title: String,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -25,6 +25,15 @@ pub struct Card {
     date: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     source: Option<String>,
+    /// The vaults report this. It is not part of the encrypted card.
+    #[serde(skip)]
+    pub(crate) retitled: bool,
+}
+
+impl PartialEq for Card {
+    fn eq(&self, Self { title, kind, date, source, retitled: _ }: &Self) -> bool {
+        (&self.title, &self.kind, &self.date, &self.source) == (title, kind, date, source)
+    }
 }
 
 /// Why texts make no card.
@@ -49,12 +58,17 @@ impl Card {
         date: Option<String>,
         source: Option<String>,
     ) -> Result<Self, Unfit> {
-        Self { title, kind, date, source }.checked()
+        Self { title, kind, date, source, retitled: false }.checked()
     }
 
     /// What the record is called.
     pub fn title(&self) -> &str {
         &self.title
+    }
+
+    /// Whether the patient has given this card to a record that somebody else wrote.
+    pub fn is_retitled(&self) -> bool {
+        self.retitled
     }
 
     /// What sort of record it is.
@@ -64,12 +78,13 @@ impl Card {
 
     /// The same, with what `before` says where this one is silent.
     pub fn over(self, before: Self) -> Self {
-        let Self { title, kind, date, source } = self;
+        let Self { title, kind, date, source, retitled } = self;
         Self {
             title,
             kind: kind.or(before.kind),
             date: date.or(before.date),
             source: source.or(before.source),
+            retitled,
         }
     }
 

@@ -57,6 +57,7 @@ test("while the patient screens, a synchronised change is withheld with its titl
     changed.map(({ version }) => version),
     [2],
   );
+  assert.deepEqual((await net.run("record", "list", "--as", "doctor-b")).awaitingScreening, [it.person.id]);
   const seen = async () => {
     const chart = (await server.call(`Patient/${it.person.id}/$chart`)).json;
     const [{ card }] = await doctor.records.withCards(changed, "TREAT");

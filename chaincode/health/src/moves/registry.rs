@@ -172,8 +172,11 @@ pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Option<PatientMov
 }
 
 /// `LastEnded()`: a hash, because the transaction's id would lead to the patient.
+///
+/// On a home channel it shows how far the answering peer has followed the main channel.
 pub(super) fn last_ended(context: &mut Context<'_>) -> Result<String, ContractError> {
-    Ok(hex::encode(Sha256::digest(context.bytes(&changes_key())?.unwrap_or_default())))
+    let last = on_main(context, |main| main.bytes(&changes_key()))?;
+    Ok(hex::encode(Sha256::digest(last.unwrap_or_default())))
 }
 
 /// `Patients(hospital, to, after)`: a page can be empty although more follow.

@@ -5,6 +5,7 @@ pub(super) mod cards;
 pub(super) mod files;
 mod opened;
 mod places;
+mod screening;
 mod search;
 mod withdraw;
 

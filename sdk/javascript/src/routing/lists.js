@@ -5,7 +5,7 @@ import { jsonIn, object, text } from "../formats/json.js";
 import { parsed } from "../health/contracts.js";
 import { unlessWrongChannel } from "../health/refusals.js";
 import { incomplete, unlessMissing } from "./missing.js";
-import { lastMove, settled } from "./settled.js";
+import { caughtUp, lastMove, settled } from "./settled.js";
 import { mainOnly, textsOf } from "./target.js";
 
 /** @import { Bytes } from "../bytes.js" */
@@ -53,6 +53,7 @@ async function joined(query, homes, bookmarks) {
   const missing = [];
   const ask = async (/** @type {Gateway} */ there) => {
     const { channel } = there.transport;
+    if (there.home && bookmarks[channel] === "") await caughtUp(text(bookmarks[LAST_MOVE]), main, there);
     return channel in bookmarks ? { channel, ...(await pageOf(query, there, text(bookmarks[channel]))) } : undefined;
   };
   const answers = await Promise.all([ask(main), ...homes.map((home) => unlessMissing(main, home, missing, ask))]);

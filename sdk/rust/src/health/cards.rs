@@ -198,7 +198,12 @@ impl Person {
         wholes(&shares).find_map(|begun| {
             let keys = std::iter::once(&self.encryption).chain(&self.former);
             keys.filter_map(|key| wrap::unwrap_beginning(&begun, key).ok()).find_map(|half| {
-                copies.iter().find_map(|sealed| Card::open(&half, binding(record), sealed).ok())
+                copies.iter().find_map(|sealed| {
+                    let mut card = Card::open(&half, binding(record), sealed).ok()?;
+                    card.retitled = record.author != record.owner
+                        && answers.iter().all(|it| it.by_patient || it.sealed != **sealed);
+                    Some(card)
+                })
             })
         })
     }

@@ -11,7 +11,7 @@ use serde_json::Value;
 
 use super::lookup::evaluate;
 use super::partial::incomplete;
-use super::settled::settled;
+use super::settled::{caught_up, settled};
 use super::{MissingHome, Partial, Router};
 use crate::health::{json, parse};
 use crate::{Contract, Error, ProposalBuilder};
@@ -49,9 +49,14 @@ impl Router {
         ask: impl Fn(Contract) -> F,
     ) -> Result<Partial<T>, Error> {
         let parts = Box::pin(self.parts(list)).await?;
-        let pass = || join_all(Vec::from_iter(parts.iter().map(|it| ask(self.pin(it.as_ref())))));
+        let pass = |last: String| {
+            let each = parts
+                .iter()
+                .map(|it| self.after_move(it.as_ref(), last.clone(), ask(self.pin(it.as_ref()))));
+            join_all(Vec::from_iter(each))
+        };
         let answers = match parts.len() {
-            1 => pass().await,
+            1 => vec![Box::pin(ask(self.pin(parts[0].as_ref()))).await],
             _ => Box::pin(settled(|| self.last_move(), pass)).await?,
         };
         let (mut items, mut missing) = (Vec::new(), Vec::new());
@@ -64,6 +69,21 @@ impl Router {
             }
         }
         Ok(Partial { items, missing })
+    }
+
+    /// Reads one channel's part, once its peer knows the move `last`.
+    async fn after_move<T>(
+        &self,
+        home: Option<&Home>,
+        last: String,
+        part: impl Future<Output = Result<T, Error>>,
+    ) -> Result<T, Error> {
+        if let Some(home) = home {
+            let there = self.network_of(home);
+            let at_home = || evaluate(&there, "moves:LastEnded", Vec::new());
+            Box::pin(caught_up(last, || self.last_move(), at_home)).await?;
+        }
+        part.await
     }
 
     async fn last_move(&self) -> Result<String, Error> {

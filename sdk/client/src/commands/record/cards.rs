@@ -10,6 +10,7 @@ use serde_json::json;
 
 use super::parse_id;
 use super::places::Places;
+use super::screening::withholding;
 use crate::clock::moment;
 use crate::codes::Code;
 use crate::commands::target::{Caller, Purposeful};
@@ -65,17 +66,37 @@ pub(super) async fn list(caller: &Caller, purpose: &Purposeful, output: Output) 
     let session = caller.open()?;
     let places = Places::for_reading(caller, &session, output).await?.without_delivery();
     let purpose = purpose.purpose(caller.role(&session)?)?;
-    let (mut records, mut cards) = (Vec::new(), BTreeMap::new());
+    let (mut records, mut cards, mut unscreened) = (Vec::new(), BTreeMap::new(), Vec::new());
     let (all, complete) = places.openable_in_each(purpose).await?;
     for (person, openable) in all {
-        match person.cards_of_list(&openable, purpose).await {
+        let (titles, waiting) = futures::join!(
+            person.cards_of_list(&openable, purpose),
+            Box::pin(withholding(person, &openable, purpose)),
+        );
+        match waiting {
+            Ok(patients) => unscreened.extend(patients),
+            Err(failure) => {
+                output.note(&format!("further records may wait for screening: {}", failure.cause()))
+            }
+        }
+        match titles {
             Ok(found) => cards.extend(found),
             Err(error) => output.note(&format!("titles are missing: {}", from_sdk(&error).cause())),
         }
         records.extend(openable);
     }
-    let value = json!({"schema": "carecord.records/v1", "records": records, "cards": cards, "incomplete": complete.is_err()});
+    let retitled = Vec::from_iter(cards.iter().filter(|it| it.1.is_retitled()).map(|it| it.0));
+    let value = json!({
+        "schema": "carecord.records/v1", "records": records, "cards": cards, "retitled": retitled,
+        "awaitingScreening": unscreened, "incomplete": complete.is_err(),
+    });
     output.result(&value, || listed(&records, &cards, &session.names()));
+    for patient in &unscreened {
+        let name = session.names().of(patient);
+        output.note(&format!(
+            "new or changed records of {name} are withheld until the patient has screened them"
+        ));
+    }
     complete
 }
 
@@ -91,7 +112,12 @@ fn listed(records: &[Record], cards: &BTreeMap<Id, Card>, names: &Names) -> Stri
                 ("", 2..) => format!("version {}", record.version),
                 (state, _) => state.to_owned(),
             },
-            cards.get(&record.id).map(Card::title).unwrap_or_default().to_owned(),
+            match cards.get(&record.id) {
+                Some(card) if card.is_retitled() => {
+                    format!("{} (renamed by the patient)", card.title())
+                }
+                card => card.map(Card::title).unwrap_or_default().to_owned(),
+            },
         ]
     };
     let title = if cards.is_empty() { "" } else { "TITLE" };
