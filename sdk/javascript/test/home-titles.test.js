@@ -1,12 +1,18 @@
 // Records stay with their patients when two channels share a record id, and when a patient moves.
 
 import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
-import { randomId, utf8 } from "../src/index.js";
+import { base64url, Portal, randomId, spkiOf, unhex, utf8 } from "../src/index.js";
 import { fromFolder } from "../src/node/index.js";
+import { caughtUp, lastMove } from "../src/routing/settled.js";
+import { pause } from "../src/wire/patience.js";
 import { HOMES } from "./homes.js";
 import { network } from "./network.js";
+
+/** A portal's trust list may be so old. */
+const TRUST_MS = 2100;
 
 describe("patients on two channels", { skip: HOMES && "creates its own home channel" }, () => {
   const [sharedId, twins, records] = [randomId(), ["mum", "ann"], {}];
@@ -75,6 +81,45 @@ describe("patients on two channels", { skip: HOMES && "creates its own home chan
     assert.equal(access.record, sharedId);
   });
 
+  test("a repeated declaration is the running emergency, also at the daily limit", async () => {
+    const doctor = await fromFolder(net.dir, "doctor-a");
+    const declare = (name, reason = "unconscious") => doctor.consent.breakGlass(records[name].owner, reason);
+    const running = await doctor.contracts.consent.listForMe("", 10);
+    for (const name of twins) {
+      const { grant, salt } = await declare(name);
+      assert.ok(running.items.some((it) => it.id === grant.id));
+      const { reason } = await doctor.contracts.consent.getEmergency(grant.id);
+      assert.equal(reason, createHash("sha256").update(`${salt}unconscious`).digest("hex"));
+    }
+    assert.deepEqual(await declare("mum", "third"), await declare("mum", "third"));
+    await assert.rejects(declare("mum", "fourth"), { code: "CR-CC-060" });
+  });
+
+  test("a credential lapses with its own patient's record", async () => {
+    const [doctor, registrar] = await Promise.all(["doctor-a", "registrar-a"].map((it) => fromFolder(net.dir, it)));
+    await registrar.contracts.passport.nameIssuer(doctor.id, net.url);
+    const [portal, { certificate, key }] = [await Portal.at(net.url), doctor.gateway.identity];
+    const [rids, certifies] = [twins.map(() => randomId()), { record: sharedId, version: 1 }];
+    for (const [at, rid] of rids.entries()) {
+      const registration = { rid, patient: records[twins[at]].owner, certifies };
+      await portal.ask("passport", registration, { spki: spkiOf(certificate), key });
+    }
+    await (await fromFolder(net.dir, "ann")).contracts.records.retract(sharedId);
+    await pause(TRUST_MS);
+    const list = await (await fetch(`${net.url}/trust-list.json`)).text();
+    const revoked = rids.map((it) => list.includes(base64url(unhex(it))));
+    assert.deepEqual(revoked, [false, true]);
+  });
+
+  test("a grant that is repeated after a key rotation stays one grant", async () => {
+    await admit("rotating");
+    await net.run("key", "rotate", "--as", "rotating");
+    await net.run("consent", "grant", "--to", "doctor-b", "--as", "rotating");
+    const me = await fromFolder(net.dir, "rotating");
+    const [{ id, grantee, verbs, purposes, until }, ...others] = (await me.contracts.consent.listMine("", 10)).items;
+    assert.deepEqual([(await me.consent.give({ grantee, verbs, purposes, until })).id, others], [id, []]);
+  });
+
   for (const [moved, names] of [
     ["first", ["first", "middle", "last"]],
     ["last", ["middle", "last"]],
@@ -86,4 +131,13 @@ describe("patients on two channels", { skip: HOMES && "creates its own home chan
       await assertTitles(doctor, names);
     });
   }
+
+  test("a home channel is listed only once its peer knows the last move", async () => {
+    const { gateway, contracts } = await fromFolder(net.dir, "doctor-b");
+    const [home, last] = [gateway.on((await contracts.homes.list())[0]), await lastMove(gateway)];
+    await caughtUp(last, gateway, home);
+    assert.equal(await lastMove(home), last);
+    const behind = { evaluate: async () => utf8('"an earlier move"') };
+    await assert.rejects(caughtUp(last, gateway, behind), /being moved/);
+  });
 });

@@ -63,8 +63,8 @@ fn refer(play: &mut Play<'_>) -> Result<(), String> {
 }
 
 fn ask(play: &mut Play<'_>) -> Result<(), String> {
-    for name in ["request", "unwanted"] {
-        play.by("specialist").own().free(&["patient"]).call("consent:Request", move |c| {
+    for (name, function) in [("request", "consent:RequestOnce"), ("unwanted", "consent:Request")] {
+        play.by("specialist").own().free(&["patient"]).call(function, move |c| {
             args![json!({"id": c.new_id(name), "patient": c.id("patient"), "verbs": ["read"],
                          "purposes": ["TREAT"], "until": c.now + 100 * DAY})]
         })?;

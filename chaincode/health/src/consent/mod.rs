@@ -282,6 +282,17 @@ fn requests(contract: Contract) -> Contract {
         )
         .function(
             Function::submit(
+                "RequestOnce",
+                "requests a grant, unless the same request is still open",
+                &["request"],
+                request::request_once,
+            )
+            .roles(READERS)
+            .errors(&[DUPLICATE, PERSON, ABSENT, TAKEN, LIMIT, codes::VALUE])
+            .events(&[CONSENT_REQUESTED]),
+        )
+        .function(
+            Function::submit(
                 "Approve",
                 "approves an access request to the caller",
                 &["requestId"],

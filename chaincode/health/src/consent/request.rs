@@ -4,6 +4,7 @@ use carecord_chaincode::{Context, ContractError, json_object};
 
 use crate::{
     audit::{self, Act},
+    calendar::DAY_SECONDS,
     closure,
     common_events::{CONSENT_GRANTED, CONSENT_REJECTED, CONSENT_REQUESTED, ConsentChange},
     consent::{
@@ -77,6 +78,35 @@ pub(super) fn request(context: &mut Context<'_>, new: NewRequest) -> Result<Gran
     let epoch = lookup::epoch(context, &patient.id)?;
     context.event(CONSENT_REQUESTED, &ConsentChange { grant: grant.id.clone(), epoch })?;
     Ok(grant)
+}
+
+/// `RequestOnce(request)`: answers the caller's open request instead, if that has the same terms.
+pub(super) fn request_once(
+    context: &mut Context<'_>,
+    new: NewRequest,
+) -> Result<Grant, ContractError> {
+    let (caller, now) = (person::caller(context)?, context.now());
+    let prefix = [new.patient.as_str(), caller.id.as_str()];
+    let open = page::index(context, "request", &prefix, "", OPEN_REQUESTS_MAX)?;
+    for id in open.items.into_iter().flatten().filter_map(Id::new) {
+        let asked = wanted(&caller, new.clone()).accept(new.patient.clone(), now, "/request")?;
+        let earlier = context.get::<Grant>(&keys::request(&new.patient, &caller.id, &id))?;
+        if let Some(earlier) = earlier.filter(|it| repeats(asked, it))
+            && !resuming::is_shut_out(context, &new.patient, &caller.id)?
+        {
+            return Ok(earlier);
+        }
+    }
+    request(context, new)
+}
+
+/// Clients count a period from the time of the call, so a repeat ends a little later.
+fn repeats(asked: Grant, earlier: &Grant) -> bool {
+    let (now, Grant { id, from, until, created, .. }) = (asked.created, earlier.clone());
+    now < until
+        && asked.from.max(now) == from.max(now)
+        && (0..DAY_SECONDS).contains(&asked.until.saturating_sub(until))
+        && Grant { id, from, until, created, ..asked } == *earlier
 }
 
 /// `Approve(requestId)`.

@@ -302,3 +302,22 @@ fn who_is_linked_to_a_group_has_what_the_group_has_until_unlinked() {
     town.refused(&patient.identity, &["consent:Unlink", &group, &doctor.id], "CR-CC-030");
     town.refused(&patient.identity, &["consent:Link", &group, &patient.id], "CR-CC-010");
 }
+
+#[test]
+fn a_repeated_request_is_one_request_until_it_is_answered() {
+    let mut town = Town::new();
+    people!(town: patient, doctor);
+    let ask = |town: &mut Town, verbs: &[&str], period: i64| {
+        town.ledger.now += 60;
+        let new = json!({"id": random_id(), "patient": patient.id, "verbs": verbs,
+                         "purposes": ["TREAT"], "until": town.ledger.now + period});
+        let asked: Grant = town.ok(&doctor.identity, &["consent:RequestOnce", &new.to_string()]);
+        asked.id
+    };
+    let first = ask(&mut town, &["read"], YEAR / 2);
+    assert_eq!(ask(&mut town, &["read"], YEAR / 2), first);
+    assert_ne!(ask(&mut town, &["read"], YEAR), first);
+    assert_ne!(ask(&mut town, &["read", "submit"], YEAR / 2), first);
+    let _: Value = town.ok(&patient.identity, &["consent:Reject", first.as_str()]);
+    assert_ne!(ask(&mut town, &["read"], YEAR / 2), first);
+}

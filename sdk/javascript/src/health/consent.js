@@ -1,7 +1,5 @@
 // Consent: a patient permits or ends, and the reader's keys follow. What is broken off can be repeated.
 
-import { hex, randomId } from "../bytes.js";
-import { sha256 } from "../crypto/hash.js";
 import { CarecordError, hasCode } from "../error.js";
 import { attempt } from "../wire/patience.js";
 import { wrap } from "../wrap.js";
@@ -10,7 +8,7 @@ import { all } from "./contracts.js";
 import { accessToShare, storeWraps } from "./keepers.js";
 import { priorityOf } from "./priority.js";
 import { ABSENT, STATE } from "./refusals.js";
-import { grantOnce, referOnce } from "./repeats.js";
+import { declareOnce, grantOnce, referOnce } from "./repeats.js";
 import { inScope } from "./terms.js";
 
 /** @import { Caller } from "./caller.js" */
@@ -111,10 +109,8 @@ export class Consent {
   priorityOf = (referral) => priorityOf(this.#me, referral);
 
   /** Gives oneself four hours, which an auditor reviews; the ledger gets SHA-256(salt ‖ reason). @param {string} patient @param {string} reason */
-  async breakGlass(patient, reason) {
-    const salt = randomId();
-    const emergency = { id: randomId(), patient, reason: hex(await sha256([salt, reason])), full: true };
-    return { grant: await this.#me.contracts.consent.breakGlass(emergency), salt };
+  breakGlass(patient, reason) {
+    return declareOnce(this.#me, patient, reason);
   }
 }
 

@@ -5,6 +5,7 @@ import { hasCode } from "../error.js";
 export const ABSENT = "CR-CC-030";
 export const TAKEN = "CR-CC-040";
 export const STATE = "CR-CC-050";
+export const LIMIT = "CR-CC-060";
 export const WRONG_CHANNEL = "CR-CC-011";
 const FUNDS = "CR-CC-062";
 /** What a peer of an older release says of a newer function. */

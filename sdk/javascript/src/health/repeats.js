@@ -2,19 +2,21 @@
 // Their ids follow from the terms, a counter and a secret of the giver's. So a repeat finds what the first call made, and two calls
 // at once cannot both be committed. The Rust SDK derives the same ids.
 
-import { hex } from "../bytes.js";
-import { hmac } from "../crypto/hash.js";
+import { hex, randomId } from "../bytes.js";
+import { hmac, sha256 } from "../crypto/hash.js";
 import { CarecordError, hasCode } from "../error.js";
 import { mainOf } from "../routing/names.js";
 import { all } from "./contracts.js";
 import { withPriority } from "./priority.js";
-import { TAKEN, unlessAbsent } from "./refusals.js";
+import { LIMIT, TAKEN, unlessAbsent } from "./refusals.js";
 import { termsOf } from "./terms.js";
 
 /** @import { Caller } from "./caller.js" */
 /** @import { Grant, NewGrant, NewReferral } from "./model.js" */
 
 const IDS = "carecord-consent-ids-v1";
+/** After so many emergencies with one patient and reason, the ids are random. */
+const DECLARATIONS_MAX = 16;
 
 /**
  * Writes a grant unless the caller has given the same consent and it still holds; extends that one if this one ends later.
@@ -50,13 +52,44 @@ export async function referOnce(me, wish, priority) {
   }
 }
 
+/** Declares an emergency, unless the caller's with this reason is still running. @param {Caller} me @param {string} patient @param {string} reason */
+export async function declareOnce(me, patient, reason) {
+  const saltOf = async (/** @type {string} */ id) => (await ids(me, `salt ${id}`))(0);
+  const declare = async (/** @type {string} */ id) => {
+    const salt = await saltOf(id);
+    const emergency = { id, patient, reason: hex(await sha256([salt, reason])), full: true };
+    return { grant: await me.contracts.consent.breakGlass(emergency), salt };
+  };
+  const idFor = await ids(me, `emergency ${patient} true ${reason}`);
+  const series = await Promise.all(Array.from({ length: DECLARATIONS_MAX }, (_, number) => idFor(number)));
+  for (const id of series) {
+    try {
+      return await declare(id);
+    } catch (error) {
+      if (!hasCode(error, TAKEN) && !hasCode(error, LIMIT)) throw error;
+      const running = await me.forPatient(patient, (there) => all(there.contracts.consent.listForMe));
+      const grant = running.find((it) => it.patient === patient && series.includes(it.id));
+      if (grant) return { grant, salt: await saltOf(grant.id) };
+      if (hasCode(error, LIMIT)) throw error;
+    }
+  }
+  return declare(randomId());
+}
+
 /** @param {Caller} me @param {Omit<NewGrant, "id">} wish @returns {Promise<Grant>} */
 async function grantByTerms(me, wish) {
   const grants = new Map((await all(me.contracts.consent.listMine)).map((it) => [it.id, it]));
-  const idFor = await ids(me, `${me.id} ${wish.from ?? ""} ${termsOf(wish)}`);
-  const earlier = [];
-  let id = await idFor(0);
-  for (let grant = grants.get(id); grant; grant = grants.get(id)) id = await idFor(earlier.push(grant));
+  // A grant from before a key rotation has an id of the former key.
+  const series = await Promise.all(
+    me.keys.map(async (key) => {
+      const idFor = await ids(me, `${me.id} ${wish.from ?? ""} ${termsOf(wish)}`, key);
+      const given = [];
+      let free = await idFor(0);
+      for (let grant = grants.get(free); grant; grant = grants.get(free)) free = await idFor(given.push(grant));
+      return { given, free };
+    }),
+  );
+  const [id, earlier] = [series[0].free, series.flatMap((it) => it.given)];
   const same = earlier.filter((it) => holdsAs(me, it, wish) && it.until <= wish.until);
   const [longest] = same.sort((one, other) => other.until - one.until);
   if (longest?.until === wish.until) return longest;
@@ -73,8 +106,8 @@ const holdsAs = (me, grant, wish) =>
   !grant.revoked && grant.until > me.gateway.transport.now() / 1000 && termsOf(grant) === termsOf(wish);
 
 /** The series of ids for one subject. @param {Caller} me @param {string} subject */
-async function ids(me, subject) {
-  const key = await me.secret(IDS);
+async function ids(me, subject, own = me.keys[0]) {
+  const key = await me.secret(IDS, own);
   return async (/** @type {number} */ number) =>
     hex((await hmac(key, [`${mainOf(me.gateway.transport.channel)} ${number} ${subject}`])).subarray(0, 16));
 }

@@ -6,7 +6,7 @@
 //! ```
 
 use carecord_health::consent::{EmergencyMode, EmergencyPreset, Grant, NewEmergency};
-use carecord_health::error::ABSENT;
+use carecord_health::error::{ABSENT, LIMIT, TAKEN};
 use carecord_health::identity::Custodian;
 use carecord_health::ids::{Commitment, Id, MspId};
 use carecord_health::keys::{self, custodian_id};
@@ -26,6 +26,9 @@ use crate::effect::persist;
 use crate::seal::{self, DataKey};
 use crate::vault::RECORDS_PER_REQUEST;
 use crate::{Error, operation};
+
+/// After so many emergencies with one patient and reason, the ids are random.
+const DECLARATIONS_MAX: usize = 16;
 
 /// A broken glass.
 #[derive(Clone, Debug)]
@@ -52,13 +55,47 @@ impl Person {
     }
 
     /// Gives oneself a grant of four hours in an emergency, which is reviewed: for the patient's summary, or for everything.
+    ///
+    /// While that grant lasts, the same call returns it again.
     pub async fn break_glass(
         &self,
         patient: &Id,
         reason: &str,
         full: bool,
     ) -> Result<Broken, Error> {
-        let (id, salt) = (random_id()?, random_id()?);
+        let (key, subject) = (self.id_key()?, format!("emergency {patient} {full} {reason}"));
+        let series =
+            Vec::from_iter((0..DECLARATIONS_MAX).map(|it| self.derived_id(&key, &subject, it)));
+        for id in &series {
+            let refusal = match self.declare(id.clone(), patient, reason, full).await {
+                Err(error) if error.is_refused(TAKEN.id) || error.is_refused(LIMIT.id) => error,
+                declared => return declared,
+            };
+            let running = Box::pin(self.at(patient).await?.grants_for_me()).await?;
+            if let Some(grant) =
+                running.into_iter().find(|it| it.patient == *patient && series.contains(&it.id))
+            {
+                return Ok(Broken { salt: self.salt_of(&grant.id)?, grant });
+            }
+            if refusal.is_refused(LIMIT.id) {
+                return Err(refusal);
+            }
+        }
+        self.declare(random_id()?, patient, reason, full).await
+    }
+
+    fn salt_of(&self, emergency: &Id) -> Result<Id, Error> {
+        Ok(self.derived_id(&self.id_key()?, &format!("salt {emergency}"), 0))
+    }
+
+    async fn declare(
+        &self,
+        id: Id,
+        patient: &Id,
+        reason: &str,
+        full: bool,
+    ) -> Result<Broken, Error> {
+        let salt = self.salt_of(&id)?;
         let hash = hex::encode(sha256(&[salt.as_str().as_bytes(), reason.as_bytes()]));
         let reason = Commitment::new(hash).ok_or(Error::Answer("a commitment of 32 bytes"))?;
         let new = NewEmergency { id, patient: patient.clone(), reason, full };

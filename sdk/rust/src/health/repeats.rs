@@ -11,7 +11,7 @@ use carecord_health::error::{ABSENT, TAKEN};
 use carecord_health::ids::Id;
 use carecord_health::vocabulary::{Effect, Purpose, Verb};
 
-use super::{Person, json};
+use super::{EncryptionKey, Person, json};
 use crate::{Error, operation};
 
 const IDS: &str = "carecord-consent-ids-v1";
@@ -116,13 +116,21 @@ impl Person {
     ) -> Result<Repeat, Error> {
         let from = new.from.map(|from| from.to_string()).unwrap_or_default();
         let subject = format!("{patient} {from} {}", terms_of_new(new));
-        let (key, mut earlier, mut number) = (self.id_key()?, Vec::new(), 0);
-        let id = loop {
-            let id = self.derived_id(&key, &subject, number);
-            let Some(at) = grants.iter().position(|grant| grant.id == id) else { break id };
-            earlier.push(grants.swap_remove(at));
-            number += 1;
+        let mut earlier = Vec::new();
+        let mut take_series = |key: hmac::Key| {
+            let mut number = 0;
+            loop {
+                let id = self.derived_id(&key, &subject, number);
+                let Some(at) = grants.iter().position(|grant| grant.id == id) else { break id };
+                earlier.push(grants.swap_remove(at));
+                number += 1;
+            }
         };
+        // A grant from before a key rotation has an id of the former key.
+        if let Some(former) = &self.former {
+            take_series(id_key_of(former)?);
+        }
+        let id = take_series(self.id_key()?);
         earlier.retain(|grant| holds_as(grant, new) && grant.until <= new.until);
         Ok(match earlier.into_iter().max_by_key(|grant| grant.until) {
             Some(grant) if grant.until == new.until => Repeat::Given(Box::new(grant)),
@@ -138,8 +146,7 @@ impl Person {
 
     /// The key from which the caller's ids follow.
     pub(super) fn id_key(&self) -> Result<hmac::Key, Error> {
-        let secret = hmac::Key::new(hmac::HMAC_SHA256, self.encryption.own_secret()?.as_slice());
-        Ok(hmac::Key::new(hmac::HMAC_SHA256, hmac::sign(&secret, IDS.as_bytes()).as_ref()))
+        id_key_of(&self.encryption)
     }
 
     pub(super) fn derived_id(&self, key: &hmac::Key, subject: &str, number: usize) -> Id {
@@ -147,6 +154,11 @@ impl Person {
         Id::new(hex::encode(&hmac::sign(key, text.as_bytes()).as_ref()[..16]))
             .expect("16 bytes are 32 hex digits")
     }
+}
+
+fn id_key_of(key: &EncryptionKey) -> Result<hmac::Key, Error> {
+    let secret = hmac::Key::new(hmac::HMAC_SHA256, key.own_secret()?.as_slice());
+    Ok(hmac::Key::new(hmac::HMAC_SHA256, hmac::sign(&secret, IDS.as_bytes()).as_ref()))
 }
 
 /// Whether a grant that holds is `new` itself.

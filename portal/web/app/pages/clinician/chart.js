@@ -88,7 +88,7 @@ async function chartPane(health, topic) {
 /** @param {Session} me @param {string} patient */
 function noAccess(me, patient) {
   const ask = async () => {
-    await me.contracts.consent.request({
+    await me.contracts.consent.requestOnce({
       id: randomId(),
       patient,
       verbs: ["read", "submit"],

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use carecord_health::consent::{Grant, NewRequest};
-use carecord_health::vocabulary::{Purpose, Role, Verb};
-use carecord_sdk::health::random_id;
+use carecord_health::vocabulary::{Decision, Purpose, Role, Verb};
+use carecord_sdk::health::{Person, calls, random_id};
 use clap::Args;
 
 use crate::clock::now_unix_s;
@@ -15,6 +15,8 @@ use crate::error::Outcome;
 use crate::homes::across;
 use crate::session::from_sdk;
 
+/// The answer of a peer of an earlier release.
+const NO_SUCH_FUNCTION: &str = "CR-CC-001";
 const DAY_S: i64 = 86_400;
 const COLUMNS: [(&str, &str); 5] = [
     ("GRANT", "/id"),
@@ -70,7 +72,11 @@ pub(super) async fn request(me: &Acting, step: Ask, found: Found) -> Outcome<()>
             .await?;
         there.enter(&new.patient).await?;
     }
-    me.show("request", &there.change(async |person| person.request_consent(&new).await).await?);
+    let ask = async |person: &Person| match person.call(calls::consent::request_once(&new)).await {
+        Err(error) if error.is_refused(NO_SUCH_FUNCTION) => person.request_consent(&new).await,
+        asked => asked,
+    };
+    me.show("request", &Box::pin(there.change(ask)).await?);
     Ok(())
 }
 
@@ -125,7 +131,11 @@ pub(super) async fn explain(me: &Acting, step: About) -> Outcome<()> {
     let purpose = step.purpose.purpose(Some(me.role_of(&reader).await?))?;
     let told =
         me.ask(async |person| person.explain(&record.id, &reader, Verb::Read, purpose).await);
-    me.show("explanation", &told.await?);
+    let told = told.await?;
+    me.show("explanation", &told);
+    if told.decision == Decision::Permit {
+        me.note("this does not check the reader's certificate: one that is revoked or has expired opens nothing");
+    }
     Ok(())
 }
 

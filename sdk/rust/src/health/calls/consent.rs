@@ -283,3 +283,8 @@ pub fn list_mine(after: &str, limit: u32) -> Call<model::page::Page<model::conse
 pub fn list_for_me(after: &str, limit: u32) -> Call<model::page::Page<model::consent::grant::Grant>> {
     Call::evaluate("consent:ListForMe", vec![encode(after), encode(limit)])
 }
+
+/// Requests a grant, unless the same request is still open.
+pub fn request_once(request: &model::consent::NewRequest) -> Call<model::consent::grant::Grant> {
+    Call::submit("consent:RequestOnce", vec![encode(request)])
+}
