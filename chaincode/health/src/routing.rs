@@ -10,6 +10,7 @@ use crate::{
     error, home,
     homes::{
         confirmed,
+        main_rows::MainRows,
         model::{Home, any_open_key},
         objects, placement,
         route::{List, MAIN_ONLY, Target},
@@ -36,13 +37,14 @@ pub(crate) fn route(
         return dispatch(context.stub(), function);
     }
     if let Some(main) = home::parent(context.channel_id()).map(str::to_owned) {
-        let home = admit(context, &main)?;
+        let (home, main_rows) = admit(context, &main)?;
         let role = role(context)?;
         check_not_moved(context, function)?;
-        let is_list = matches!(target(context, function), Target::List(_));
+        let target = target(context, function);
+        let is_list = matches!(target, Target::List(_));
         return guard::guarded(context.stub(), is_list, |stub| {
-            let mut view = HomeView::new(stub, main, home);
-            check_at_home(&mut Context::new(&mut view), function, role)?;
+            let mut view = HomeView::new(stub, main, home, main_rows);
+            check_at_home(&mut Context::new(&mut view), function, target, role)?;
             let answer = dispatch(&mut view, function);
             view.finish(function, answer)
         });
@@ -69,15 +71,17 @@ pub(crate) fn route(
     })
 }
 
-/// The channel's entry on the main channel, if the main channel accepts the caller.
-fn admit(context: &mut Context<'_>, main: &str) -> Result<Home, ContractError> {
+/// The channel's entry and the caller's rows on the main channel, if the main channel accepts the caller.
+fn admit(context: &mut Context<'_>, main: &str) -> Result<(Home, MainRows), ContractError> {
     let (msp, key) = (context.caller()?.msp_id.clone(), Home::key(context.channel_id()));
+    let (signer, is_patient) = (person::key_hash(context)?, role(context)? == Some(Role::Patient));
     context.on_channel(main, |main| {
         if !main.stub().is_member(&msp) || !main.stub().accepts_creator() {
             return Err(error::PERSON.because(REFUSED_BY_PARENT));
         }
         let home = main.get(&key)?.filter(Home::is_open);
-        home.ok_or_else(|| CHANNEL.because("this home channel is not open yet"))
+        let home = home.ok_or_else(|| CHANNEL.because("this home channel is not open yet"))?;
+        Ok((home, MainRows::of_caller(main.stub(), &signer, is_patient)?))
     })
 }
 
@@ -128,12 +132,13 @@ fn check_not_moved(context: &mut Context<'_>, function: &str) -> Result<(), Cont
 fn check_at_home(
     context: &mut Context<'_>,
     function: &str,
+    target: Target,
     role: Option<Role>,
 ) -> Result<(), ContractError> {
     // A regulator's audit authorisation covers all channels, so it is given and revoked on the main channel.
     let is_regulators =
         ["audit:Mandate", "audit:EndMandate"].contains(&function) && role == Some(Role::Regulator);
-    match target(context, function) {
+    match target {
         Target::Patient(patient) => placement::check_patient(context, &patient),
         Target::Own if !is_regulators => placement::check_caller(context),
         target if target == Target::Main || is_regulators => {

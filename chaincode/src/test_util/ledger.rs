@@ -53,6 +53,7 @@ pub struct Simulation {
     pub(super) ranges: Vec<RangeRead>,
     pub(super) writes: BTreeMap<StateKey, Option<Bytes>>,
     pub(super) policies: BTreeMap<StateKey, Bytes>,
+    pub(super) other_channel_reads: usize,
     /// The transaction's id.
     pub tx_id: String,
     /// The transaction's time.
@@ -61,6 +62,18 @@ pub struct Simulation {
     pub response: Option<Response>,
     /// The event of the chaincode that the client called.
     pub event: Option<(String, Bytes)>,
+}
+
+impl Simulation {
+    /// How many keys, ranges and rows of ranges are in its read set.
+    pub fn read_count(&self) -> usize {
+        self.reads.len() + self.ranges.iter().map(|it| 1 + it.seen.len()).sum::<usize>()
+    }
+
+    /// How often the call turned to another channel.
+    pub fn other_channel_reads(&self) -> usize {
+        self.other_channel_reads
+    }
 }
 
 /// What became of a submitted call.

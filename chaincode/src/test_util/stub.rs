@@ -148,6 +148,7 @@ impl Stub for MemoryStub<'_> {
     ) -> Result<(), StubError> {
         let other = self.ledger.other.as_deref().filter(|other| other.channel_id() == channel);
         let other = other.ok_or_else(|| StubError::Peer(format!("channel {channel} not found")))?;
+        self.simulation.other_channel_reads += 1;
         let mut unused = Simulation { timestamp: self.timestamp(), ..Simulation::default() };
         read(&mut MemoryStub::new(other, &mut unused, &self.namespace, &self.creator, Vec::new()));
         Ok(())

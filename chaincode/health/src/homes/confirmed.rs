@@ -38,6 +38,12 @@ struct Referral {
     grant: Grant,
 }
 
+/// The part of a grant that says whether it is revoked.
+#[derive(serde::Deserialize)]
+struct Revocation {
+    revoked: Option<i64>,
+}
+
 /// The lists that one call has read, and the consent entries that it has written.
 #[derive(Default)]
 pub(super) struct Confirmations {
@@ -115,8 +121,11 @@ fn is_consent(key: &str) -> bool {
 
 /// A revoked grant permits nothing, so it leaves the list.
 pub(super) fn needs_hash(key: &str, value: &[u8]) -> bool {
-    let is_revoked =
-        || table(key) == "grant" && parse::<Grant>(value).is_some_and(|it| it.revoked.is_some());
+    let is_revoked = || {
+        table(key) == "grant"
+            && parse::<Revocation>(value).is_some_and(|it| it.revoked.is_some())
+            && parse::<Grant>(value).is_some()
+    };
     is_consent(key) && !value.is_empty() && !is_revoked()
 }
 

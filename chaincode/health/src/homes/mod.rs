@@ -15,6 +15,7 @@
 
 pub(crate) mod attested;
 pub(crate) mod confirmed;
+pub(crate) mod main_rows;
 pub(crate) mod model;
 mod notices;
 pub(crate) mod objects;

@@ -18,6 +18,12 @@ pub(super) enum Source {
     Both,
 }
 
+/// The part of a [`Subject`] that names the organisation.
+#[derive(serde::Deserialize)]
+struct Membership<'a> {
+    msp: &'a str,
+}
+
 pub(super) fn source(key: &str) -> Source {
     match table(key) {
         "org" | "subject" | "keyref" | "member" | "enckey" | "custodian" | "statuschange"
@@ -37,9 +43,12 @@ pub(super) fn merge(
 ) -> Option<Vec<u8>> {
     match table(key) {
         "subject" => {
-            let mut person: Subject = serde_json::from_slice(&on_main?).ok()?;
-            person.active &= is_member(person.msp.as_str());
-            serde_json::to_vec(&person).ok()
+            let stored = on_main?;
+            if is_member(serde_json::from_slice::<Membership<'_>>(&stored).ok()?.msp) {
+                return Some(stored);
+            }
+            let person: Subject = serde_json::from_slice(&stored).ok()?;
+            serde_json::to_vec(&Subject { active: false, ..person }).ok()
         }
         // A review on the home channel can end a designation there. It cannot create one.
         "emrole" => {

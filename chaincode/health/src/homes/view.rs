@@ -10,8 +10,9 @@ use carecord_chaincode::{
 
 use super::{
     confirmed::Confirmations,
+    main_rows::MainRows,
     model::{Home, table},
-    shared::{Source, merge, source},
+    shared::{Source, source},
     unconfirmed::as_break_glass,
 };
 use crate::{filtered::Filtered, model::Orgs};
@@ -21,14 +22,27 @@ pub(crate) struct HomeView<'a> {
     stub: &'a mut dyn Stub,
     main: String,
     home: Home,
+    main_rows: MainRows,
     confirmations: Confirmations,
     /// Whether the call tried to change what belongs to the main channel.
     is_misplaced: bool,
 }
 
 impl<'a> HomeView<'a> {
-    pub(crate) fn new(stub: &'a mut dyn Stub, main: String, home: Home) -> Self {
-        Self { stub, main, home, confirmations: Confirmations::default(), is_misplaced: false }
+    pub(crate) fn new(
+        stub: &'a mut dyn Stub,
+        main: String,
+        home: Home,
+        main_rows: MainRows,
+    ) -> Self {
+        Self {
+            stub,
+            main,
+            home,
+            main_rows,
+            confirmations: Confirmations::default(),
+            is_misplaced: false,
+        }
     }
 
     /// Completes the call of `function` that gave `answer`.
@@ -65,18 +79,18 @@ impl<'a> HomeView<'a> {
             Source::Both => stored(self.stub)?.map(Vec::from),
             Source::Main => None,
         };
-        self.on_main(|main| {
-            let on_main = main.peek_state(key)?.map(Vec::from);
-            Ok(merge(key, on_main, at_home.clone(), &|msp| main.is_member(msp)).map(Bytes::from))
-        })
+        match self.main_rows.0.get(key) {
+            Some(known) => Ok(known.clone()),
+            None => self.on_main(|main, rows| rows.read(main, key, at_home.clone())),
+        }
     }
 
     fn on_main<T>(
         &mut self,
-        read: impl Fn(&mut dyn Stub) -> Result<T, StubError>,
+        read: impl Fn(&mut dyn Stub, &mut MainRows) -> Result<T, StubError>,
     ) -> Result<T, StubError> {
         let mut answer = Err(StubError::Unavailable("the main channel"));
-        self.stub.read_channel(&self.main, &mut |main| answer = read(main))?;
+        self.stub.read_channel(&self.main, &mut |main| answer = read(main, &mut self.main_rows))?;
         answer
     }
 
@@ -121,7 +135,7 @@ impl Stub for HomeView<'_> {
 
     fn range(&mut self, start: &str, end: &str, limit: usize) -> Result<Vec<KeyValue>, StubError> {
         if source(start) == Source::Main {
-            return self.on_main(|main| main.range(start, end, limit));
+            return self.on_main(|main, _| main.range(start, end, limit));
         }
         self.filtered_range(start, end, limit)
     }

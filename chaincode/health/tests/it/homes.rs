@@ -124,6 +124,16 @@ fn switch(town: &mut Town) {
 }
 
 #[test]
+fn an_access_reads_the_main_channel_once() {
+    let mut home = Home::new();
+    home.permit();
+    let open = ["records:Open", &home.record, "TREAT"];
+    let simulation = home.town.ledger.simulate("health", &home.doctor.identity, &open);
+    assert_eq!(simulation.other_channel_reads(), 1);
+    assert_valid(&home.town.ledger.commit(simulation));
+}
+
+#[test]
 fn nothing_changes_until_both_witnesses_agree() {
     let mut town = Town::new();
     let (hospital, witness) = (town.admin_a.clone(), town.admin_i.clone());
