@@ -15,7 +15,7 @@ use carecord_chaincode::{Context, Contract, ContractError, Function, Schema, cod
 use serde_json::{Value, json};
 
 use crate::{
-    error::{ABSENT, FOREIGN, ORG, PERSON, STATE, TAKEN},
+    error::{ABSENT, FOREIGN, LIMIT, ORG, PERSON, STATE, TAKEN},
     ids::{Id, MspId},
     keys::is_office,
     office::Ground,
@@ -24,6 +24,7 @@ use crate::{
     vocabulary::{Decision, Purpose},
 };
 
+use log::Order;
 pub(crate) use mandate::end_all as end_mandates;
 pub use mandate::{Mandate, NewMandate, SECONDS_MAX as MANDATE_SECONDS_MAX};
 pub use steps::Step;
@@ -245,6 +246,16 @@ fn trails(contract: Contract) -> Contract {
         )
         .function(
             Function::evaluate(
+                "ListMineLatest",
+                "lists the calling patient's audit log, newest first",
+                &["after", "limit"],
+                list_mine_latest,
+            )
+            .roles(&["patient"])
+            .errors(&[PERSON, LIMIT, codes::VALUE]),
+        )
+        .function(
+            Function::evaluate(
                 "ListMyActs",
                 "lists the caller's actions on other people's records and grants",
                 &["after", "limit"],
@@ -334,13 +345,27 @@ pub fn is_entry(key: &str) -> bool {
     keys::is_audit(key)
 }
 
+/// The bookmark from which a list that is oldest first starts at this time, in seconds since 1970.
+pub fn bookmark_at(time: i64) -> String {
+    keys::second(time)
+}
+
 fn list_mine(
     context: &mut Context<'_>,
     after: String,
     limit: u32,
 ) -> Result<Page<Entry>, ContractError> {
     let patient = person::caller(context)?;
-    log::of_patient(context, &patient.id, &after, limit)
+    log::of_patient(context, &patient.id, &after, limit, Order::OldestFirst)
+}
+
+fn list_mine_latest(
+    context: &mut Context<'_>,
+    after: String,
+    limit: u32,
+) -> Result<Page<Entry>, ContractError> {
+    let patient = person::caller(context)?;
+    log::of_patient(context, &patient.id, &after, limit, Order::NewestFirst)
 }
 
 fn list_my_acts(
@@ -367,7 +392,7 @@ fn list_for_auditor(
     let from = after.split('~').next().unwrap_or_default();
     let after = if from < since.as_str() { since } else { after };
     match (&mandate.patient, &mandate.org) {
-        (Some(patient), _) => log::of_patient(context, patient, &after, limit),
+        (Some(patient), _) => log::of_patient(context, patient, &after, limit, Order::OldestFirst),
         (None, Some(org)) => log::list(context, "o", org.as_str(), &after, limit),
         (None, None) => Err(ABSENT.because("the mandate names no trail")),
     }

@@ -25,6 +25,8 @@ pub const RECORD_UNHIDDEN: &str = "RecordUnhidden";
 pub const RECORD_RETRACTED: &str = "RecordRetracted";
 /// The patient erased a record; vaults delete what they have of it: [`RecordChange`], with the last version.
 pub const RECORD_ERASED: &str = "RecordErased";
+/// The same for several records of one patient: a list of [`RecordChange`].
+pub const RECORDS_ERASED: &str = "RecordsErased";
 /// A law or an order keeps a record from being erased: [`RecordChange`].
 pub const RECORD_KEPT: &str = "RecordKept";
 /// An organisation released its hold on a record: [`RecordChange`].

@@ -90,6 +90,7 @@ fn events() -> Vec<(&'static str, Value)> {
     schemas! {
         RecordAccess: RECORD_ACCESS;
         Vec<RecordAccess>: CHART_ACCESS;
+        Vec<RecordChange>: RECORDS_ERASED;
         CustodyAccess: CUSTODY_ACCESS;
         ListAccess: LIST_ACCESS;
         RecordChange: RECORD_ADDED, RECORD_VERSION_ADDED, RECORD_HIDDEN, RECORD_UNHIDDEN, RECORD_RETRACTED, RECORD_ERASED, RECORD_KEPT,

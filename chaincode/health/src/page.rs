@@ -1,19 +1,21 @@
 //! Lists: a page of index keys at a time, so that no answer grows without bound.
 
 use carecord_chaincode::{
-    Context, ContractError, Schema, codes,
+    Context, ContractError, KeyValue, Schema, codes,
     key::{composite_bounds, split},
 };
 use serde_json::{Value, json};
 
-use crate::{error, ids::Id};
+use crate::{error, ids::Id, store::padded};
 
 /// Most entries of one page.
 pub const PAGE_MAX: u32 = 100;
 
 /// Most entries of a list that is needed whole, and how many of them are read at once.
-const WHOLE_MAX: usize = 100_000;
+pub(crate) const WHOLE_MAX: usize = 100_000;
 const WHOLE_AT_ONCE: usize = 10_000;
+/// No transaction has a later time, in seconds since 1970.
+const END_OF_TIME: u64 = 1 << 38;
 
 /// One page of a list.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -58,19 +60,62 @@ pub(crate) fn index(
 ) -> Result<Page<Vec<String>>, ContractError> {
     let (mut start, end) = composite_bounds(object_type, prefix)?;
     if !after.is_empty() {
-        check_bookmark(after)?;
-        for attribute in after.split('~') {
-            start.push_str(attribute);
-            start.push('\0');
-        }
-        start.push('\u{1}');
+        start = format!("{start}{}\u{1}", key_part(after)?);
     }
-    let entries = context.stub().range(&start, &end, limit)?;
-    let mut items: Vec<Vec<String>> = Vec::with_capacity(entries.len());
-    for entry in &entries {
-        let (_, attributes) = split(&entry.key)?;
+    page_of_rows(&context.stub().range(&start, &end, limit)?, prefix, limit)
+}
+
+/// Like [`index`] with the newest key first, for keys whose next attribute begins with a [`padded`] time in seconds.
+///
+/// Ranges are read only forwards, so a binary search over time finds where the page starts.
+pub(crate) fn latest(
+    context: &mut Context<'_>,
+    object_type: &str,
+    prefix: &[&str],
+    before: &str,
+    limit: usize,
+) -> Result<Page<Vec<String>>, ContractError> {
+    let (start, mut end) = composite_bounds(object_type, prefix)?;
+    if !before.is_empty() {
+        end = format!("{start}{}", key_part(before)?);
+    }
+    let from = |second: u64| format!("{start}{}", padded(second)).min(end.clone());
+    let (mut early, mut late, too_many) = (0, END_OF_TIME, 2 * limit);
+    let mut found = context.stub().range(&start, &end, too_many)?;
+    while found.len() == too_many && early + 1 < late {
+        let middle = u64::midpoint(early, late);
+        if from(middle) <= found[0].key {
+            early = middle;
+            continue;
+        }
+        match context.stub().range(&from(middle), &end, too_many)? {
+            later if later.len() < limit => late = middle,
+            later => (early, found) = (middle, later),
+        }
+    }
+    if found.len() == too_many {
+        found = rows(context, object_type, (from(early), &end), |_| true)?;
+    }
+    found.reverse();
+    found.truncate(limit);
+    page_of_rows(&found, prefix, limit)
+}
+
+fn attributes(rows: &[KeyValue], prefix: &[&str]) -> Result<Vec<Vec<String>>, ContractError> {
+    let mut items = Vec::with_capacity(rows.len());
+    for row in rows {
+        let (_, attributes) = split(&row.key)?;
         items.push(attributes[prefix.len()..].iter().map(|a| (*a).to_owned()).collect());
     }
+    Ok(items)
+}
+
+fn page_of_rows(
+    rows: &[KeyValue],
+    prefix: &[&str],
+    limit: usize,
+) -> Result<Page<Vec<String>>, ContractError> {
+    let items = attributes(rows, prefix)?;
     let next = match items.last() {
         Some(last) if items.len() == limit => last.join("~"),
         _ => String::new(),
@@ -104,25 +149,45 @@ pub(crate) fn whole(
     object_type: &str,
     prefix: &[&str],
 ) -> Result<Vec<Vec<String>>, ContractError> {
-    let (mut all, mut after) = (Vec::new(), String::new());
+    whole_where(context, object_type, prefix, |_| true)
+}
+
+/// The same for the keys whose value `is_wanted`. Only those count towards the limit.
+pub(crate) fn whole_where(
+    context: &mut Context<'_>,
+    object_type: &str,
+    prefix: &[&str],
+    is_wanted: impl Fn(&[u8]) -> bool,
+) -> Result<Vec<Vec<String>>, ContractError> {
+    let (start, end) = composite_bounds(object_type, prefix)?;
+    attributes(&rows(context, object_type, (start, &end), is_wanted)?, prefix)
+}
+
+fn rows(
+    context: &mut Context<'_>,
+    object_type: &str,
+    (mut start, end): (String, &str),
+    is_wanted: impl Fn(&[u8]) -> bool,
+) -> Result<Vec<KeyValue>, ContractError> {
+    let mut all = Vec::new();
     loop {
-        let Page { items, next } = index(context, object_type, prefix, &after, WHOLE_AT_ONCE)?;
-        all.extend(items);
+        let found = context.stub().range(&start, end, WHOLE_AT_ONCE)?;
+        let next = found.get(WHOLE_AT_ONCE - 1).map(|last| format!("{}\u{1}", last.key));
+        all.extend(found.into_iter().filter(|it| is_wanted(&it.value)));
         if all.len() > WHOLE_MAX {
             let reason = format!("the list '{object_type}' has more than {WHOLE_MAX} entries");
             return Err(error::LIMIT.because(reason));
         }
-        if next.is_empty() {
-            return Ok(all);
-        }
-        after = next;
+        let Some(next) = next else { return Ok(all) };
+        start = next;
     }
 }
 
-fn check_bookmark(after: &str) -> Result<(), ContractError> {
+/// The part of a key that a bookmark stands for.
+fn key_part(after: &str) -> Result<String, ContractError> {
     let good = |b: u8| b.is_ascii_alphanumeric() || b"~.-_:@".contains(&b);
     if after.len() <= 512 && after.bytes().all(good) {
-        return Ok(());
+        return Ok(after.replace('~', "\0") + "\0");
     }
     Err(codes::VALUE.because("not a bookmark that a page gave").at("/after"))
 }

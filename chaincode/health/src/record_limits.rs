@@ -4,7 +4,7 @@
 pub const TAGS_MAX: usize = 16;
 
 /// Most versions of a record: it has to be possible to erase them all in one transaction.
-pub const VERSIONS_MAX: u64 = 1000;
+pub const VERSIONS_MAX: u64 = 20_000;
 
 /// Most records that one `OpenMine` opens.
 pub const OPENED_MAX: usize = 100;

@@ -5,7 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use carecord_health::events::{
-    CUSTODIAN_REGISTERED, RECORD_ADDED, RECORD_ERASED, RECORD_VERSION_ADDED, RecordChange,
+    CUSTODIAN_REGISTERED, RECORD_ADDED, RECORD_ERASED, RECORD_VERSION_ADDED, RECORDS_ERASED,
+    RecordChange,
 };
 use carecord_health::home;
 use carecord_peer::{Channel, Peer};
@@ -84,7 +85,7 @@ fn report_block(peer: &Peer, channel: &Channel, number: u64, vault: &VaultServic
     let is_health = |event: &&ChaincodeEvent| event.chaincode_id == carecord_health::NAME;
     for event in block.events.iter().filter(is_health) {
         match event.event_name.as_str() {
-            RECORD_ERASED => vault.sweep_soon(),
+            RECORD_ERASED | RECORDS_ERASED => vault.sweep_soon(),
             RECORD_ADDED | RECORD_VERSION_ADDED => {
                 if let Ok(change) = serde_json::from_slice::<RecordChange>(&event.payload) {
                     vault.expect_record(channel.id(), change.record);

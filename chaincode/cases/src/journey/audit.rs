@@ -16,6 +16,7 @@ fn mandate(c: &mut Cast, name: &str) -> Value {
 
 pub(super) fn read(play: &mut Play<'_>) -> Result<(), String> {
     let mine = play.by("patient").own().call("audit:ListMine", |_| args!["", "10"])?;
+    play.by("patient").own().call("audit:ListMineLatest", |_| args!["", "10"])?;
     play.note("transaction", &mine, "/items/0/tx")?;
     play.note("object", &mine, "/items/0/object")?;
     play.by("patient").call("audit:Get", |c| args![c.id("transaction"), c.id("object")])?;

@@ -70,6 +70,8 @@ fn erase(play: &mut Play<'_>) -> Result<(), String> {
     play.by("practitioner")
         .call("records:Add", |c| args![new_record(c, "unwanted record", &[])])?;
     play.by("practitioner").call("records:Authored", |c| args![c.id("unwanted record")])?;
+    play.by("practitioner").call("records:Add", |c| args![new_record(c, "spare record", &[])])?;
+    play.by("patient").call("records:EraseMany", |c| args![json!([c.id("spare record")])])?;
     play.by("patient").call("records:Erase", |c| args![c.id("unwanted record")])?;
     play.by("patient")
         .public("a tombstone says nothing but that there was a record")

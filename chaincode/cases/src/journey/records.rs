@@ -63,6 +63,7 @@ pub(super) fn open(play: &mut Play<'_>) -> Result<(), String> {
         .call("records:SetFeed", |_| args!["Wards", "60"])?;
     play.by("specialist").call("records:GetFeed", |c| args![c.id("record"), "Wards", "TREAT"])?;
     play.by("specialist").own().call("records:ListForMe", |_| args!["TREAT", "", "10"])?;
+    play.by("specialist").own().call("records:ListCharts", |_| args!["TREAT", "", "10"])?;
     screen(play)
 }
 

@@ -10,6 +10,7 @@ use crate::{
         offers,
         outcome::{self, Origin},
         own_pool, request, slots, store,
+        unfinished::Unfinished,
         words::{MatchStatus, RequestStatus, SlotStatus},
     },
     channels, error,
@@ -49,9 +50,13 @@ pub(super) fn book(context: &mut Context<'_>, id: Id, slot: Id) -> Result<Match,
     if slot.status != SlotStatus::Open || slot.start <= context.now() {
         return Err(error::STATE.because("the slot is no longer free").at("/slotId"));
     }
-    check_agenda(context, &patient.id, &slot)?;
+    let agenda = Unfinished::with_checkpoint(context, &patient.id)?;
+    check_agenda(context, agenda, &slot)?;
     if is_at_home(context) {
-        on_main(context, |main| check_agenda(main, &patient.id, &slot))?;
+        on_main(context, |main| {
+            let agenda = Unfinished::of(main, &patient.id)?;
+            check_agenda(main, agenda, &slot)
+        })?;
     }
     let (day, minutes) = (store::day(slot.start), outcome::minutes(slot.start, slot.end));
     let load = outcome::load(context, &slot.practitioner, day)?.saturating_add(minutes);
@@ -82,9 +87,13 @@ fn terms_of(slot: &Slot, budget: u64) -> Terms {
 }
 
 /// A patient can neither fill a calendar nor be in two visits at once.
-fn check_agenda(context: &mut Context<'_>, patient: &Id, slot: &Slot) -> Result<(), ContractError> {
+fn check_agenda(
+    context: &mut Context<'_>,
+    agenda: Unfinished,
+    slot: &Slot,
+) -> Result<(), ContractError> {
     let mut upcoming = 0;
-    for request in request::all_of(context, patient)? {
+    for request in agenda.requests {
         if request.status != RequestStatus::Matched {
             continue;
         }

@@ -37,6 +37,7 @@ mod reserving;
 mod slots;
 mod stats;
 mod store;
+mod unfinished;
 mod visit;
 pub mod words;
 
@@ -52,11 +53,12 @@ pub use confirm::SETTLE_SECONDS;
 pub use freeze::{BATCH_SECONDS, LATE_SECONDS_MAX};
 pub use offers::{BookablePractitioner, FreeSlot, ScheduledVisit, SlotOffer};
 pub use outcome::{DECLINES_MAX, EXCLUDED_MAX};
+pub use request::OPEN_MAX;
 pub(crate) use request::has_open;
-pub use request::{KEPT_MAX, OPEN_MAX};
 pub use slots::PUBLISHED_MAX;
 pub use stats::Stats;
 pub use store::PART;
+pub use unfinished::KEPT_MAX;
 pub use visit::{EARLY_SECONDS, GRACE_SECONDS};
 
 const PATIENT: &[&str] = &["patient"];

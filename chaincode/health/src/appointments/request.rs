@@ -8,6 +8,7 @@ use crate::{
         matching::{Pay, score::DISTANCE},
         model::{NewRequest, Request, Terms},
         outcome, own_pool, profile, store,
+        unfinished::Unfinished,
         words::{MatchStatus, RequestStatus},
     },
     error,
@@ -18,8 +19,6 @@ use crate::{
 
 /// Most open and matched requests of a patient.
 pub const OPEN_MAX: usize = 10;
-/// Most requests of a patient that are looked through for open ones.
-pub const KEPT_MAX: usize = 1000;
 /// Most periods of a request.
 const PERIODS_MAX: usize = 32;
 /// Most entries of another list of a request.
@@ -76,18 +75,6 @@ pub(super) fn enter(
     Ok(request)
 }
 
-/// All requests of a patient who is about to make another.
-pub(super) fn all_of(
-    context: &mut Context<'_>,
-    patient: &Id,
-) -> Result<Vec<Request>, ContractError> {
-    let kept = store::ids_between(context, "apmine", patient.as_str(), (0, i64::MAX), KEPT_MAX)?;
-    if kept.len() == KEPT_MAX {
-        return Err(error::LIMIT.because("the caller has made too many requests"));
-    }
-    kept.iter().filter_map(|id| find(context, id).transpose()).collect()
-}
-
 /// One patient cannot fill a pool: few requests at a time, one for each specialty.
 fn check_limits(
     context: &mut Context<'_>,
@@ -95,7 +82,7 @@ fn check_limits(
     new: &NewRequest,
 ) -> Result<(), ContractError> {
     let mut open = 0;
-    for request in all_of(context, patient)? {
+    for request in Unfinished::with_checkpoint(context, patient)?.requests {
         let counts = match request.status {
             RequestStatus::Open => true,
             RequestStatus::Matched => !outcome::is_booked(&outcome::holding(context, &request)?),
@@ -226,12 +213,5 @@ pub(super) fn set_status(
 
 /// Whether a patient has a waiting request or an unfinished visit on this channel.
 pub(crate) fn has_open(context: &mut Context<'_>, patient: &Id) -> Result<bool, ContractError> {
-    let span = (0, i64::MAX);
-    for id in store::ids_between(context, "apmine", patient.as_str(), span, KEPT_MAX)? {
-        let status = find(context, &id)?.map(|it| it.status);
-        if matches!(status, Some(RequestStatus::Open | RequestStatus::Matched)) {
-            return Ok(true);
-        }
-    }
-    Ok(false)
+    Ok(!Unfinished::of(context, patient)?.requests.is_empty())
 }

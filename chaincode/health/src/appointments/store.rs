@@ -14,6 +14,7 @@
 //! | `apdeposit` payer, match | on the main channel: the payment channel for an own pool's match |
 //! | `aprequest` id | [`super::model::Request`] |
 //! | `apmine` patient, created, request | a mark |
+//! | `apcheckpoint` patient | which of the older requests are unfinished |
 //! | `apwait` family, created, request | a mark, while the request is open |
 //! | `apmatch` id | [`super::model::Match`] |
 //! | `apagenda` person, made, match | a mark, for patient and practitioner |
@@ -101,6 +102,10 @@ pub(super) fn request(id: &Id) -> String {
 
 pub(super) fn mine(patient: &Id, created: i64, request: &Id) -> String {
     build("apmine", &[patient.as_str(), &time(created), request.as_str()])
+}
+
+pub(super) fn checkpoint(patient: &Id) -> String {
+    build("apcheckpoint", &[patient.as_str()])
 }
 
 pub(super) fn wait(family: Specialty, created: i64, request: &Id) -> String {

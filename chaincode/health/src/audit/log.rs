@@ -16,6 +16,12 @@ use crate::{
 /// Entries by the remaining attributes of their place in a log.
 type Placed = BTreeMap<Vec<String>, Option<Entry>>;
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Order {
+    OldestFirst,
+    NewestFirst,
+}
+
 /// A page of this channel's log of a patient, an actor or an organisation.
 pub(super) fn list(
     context: &mut Context<'_>,
@@ -24,8 +30,8 @@ pub(super) fn list(
     after: &str,
     limit: u32,
 ) -> Result<Page<Entry>, ContractError> {
-    let limit = page::limit(limit)?;
-    Ok(first_page(read(context, [kind, whose], after, limit)?, limit))
+    let (limit, order) = (page::limit(limit)?, Order::OldestFirst);
+    Ok(first_page(read(context, [kind, whose], after, limit, order)?, limit, order))
 }
 
 /// A page of a patient's log. Their home channel adds the entries of the main channel, such as that of a key recovery.
@@ -34,17 +40,18 @@ pub(super) fn of_patient(
     patient: &Id,
     after: &str,
     limit: u32,
+    order: Order,
 ) -> Result<Page<Entry>, ContractError> {
     let (log, limit) = (["p", patient.as_str()], page::limit(limit)?);
-    let mut entries = read(context, log, after, limit)?;
+    let mut entries = read(context, log, after, limit, order)?;
     if let Some(main) = home::parent(context.channel_id()).map(str::to_owned)
         && placement::home_of(context, patient)?
             .is_some_and(|it| it.channel == context.channel_id())
     {
         // An entry that a move has copied has the same place on both channels, so it counts once.
-        entries.extend(context.on_channel(&main, |main| read(main, log, after, limit))?);
+        entries.extend(context.on_channel(&main, |main| read(main, log, after, limit, order))?);
     }
-    Ok(first_page(entries, limit))
+    Ok(first_page(entries, limit, order))
 }
 
 fn read(
@@ -52,9 +59,11 @@ fn read(
     [kind, whose]: [&str; 2],
     after: &str,
     limit: usize,
+    order: Order,
 ) -> Result<Placed, ContractError> {
     let mut entries = Placed::new();
-    for place in page::index(context, "trail", &[kind, whose], after, limit)?.items {
+    let index = if order == Order::NewestFirst { page::latest } else { page::index };
+    for place in index(context, "trail", &[kind, whose], after, limit)?.items {
         let mut entry = None;
         if let [time, tx, object] = place.as_slice()
             && let Some(id) = Id::new(object.as_str())
@@ -70,7 +79,11 @@ fn read(
     Ok(entries)
 }
 
-fn first_page(entries: Placed, limit: usize) -> Page<Entry> {
-    let next = entries.keys().nth(limit - 1).map(|last| last.join("~")).unwrap_or_default();
-    Page { items: entries.into_values().take(limit).flatten().collect(), next }
+fn first_page(entries: Placed, limit: usize, order: Order) -> Page<Entry> {
+    let mut entries = Vec::from_iter(entries);
+    if order == Order::NewestFirst {
+        entries.reverse();
+    }
+    let next = entries.get(limit - 1).map(|(last, _)| last.join("~")).unwrap_or_default();
+    Page { items: entries.into_iter().take(limit).filter_map(|(_, it)| it).collect(), next }
 }

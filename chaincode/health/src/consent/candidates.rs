@@ -2,10 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use carecord_chaincode::{
-    Context, ContractError,
-    key::{composite_bounds, split},
-};
+use carecord_chaincode::{Context, ContractError};
 
 use crate::{
     consent::{
@@ -14,11 +11,9 @@ use crate::{
     },
     ids::{Id, MspId},
     model::Subject,
-    person,
+    page, person,
     vocabulary::{Effect, Role, Verb},
 };
-
-const MEMBERS_AT_ONCE: usize = 1000;
 
 pub(super) fn candidates(
     context: &mut Context<'_>,
@@ -54,17 +49,8 @@ fn members(
     org: &MspId,
     with_patients: bool,
 ) -> Result<Vec<Id>, ContractError> {
-    let (mut start, end) = composite_bounds("member", &[org.as_str()])?;
-    let is_patient = |role: &[u8]| matches!(serde_json::from_slice(role), Ok(Role::Patient));
-    let mut ids = Vec::new();
-    loop {
-        let entries = context.stub().range(&start, &end, MEMBERS_AT_ONCE)?;
-        for entry in entries.iter().filter(|it| with_patients || !is_patient(&it.value)) {
-            ids.extend(split(&entry.key)?.1.last().and_then(|id| Id::new(*id)));
-        }
-        match entries.last().filter(|_| entries.len() == MEMBERS_AT_ONCE) {
-            Some(last) => start = format!("{}\u{1}", last.key),
-            None => return Ok(ids),
-        }
-    }
+    let patient = format!("\"{}\"", Role::Patient.as_str());
+    let is_wanted = |role: &[u8]| with_patients || role != patient.as_bytes();
+    let listed = page::whole_where(context, "member", &[org.as_str()], is_wanted)?;
+    Ok(listed.into_iter().flatten().filter_map(Id::new).collect())
 }

@@ -135,7 +135,7 @@ pub(super) fn add_version(
     if !is_writer && !use_correction(context, &author, &record)? {
         return Err(absent());
     }
-    if !retention::reasons(context, &record)?.holds.is_empty() {
+    if retention::is_held(context, &record)? {
         return Err(error::HELD.because("an order keeps the record as it is"));
     }
     if record.status != RecordStatus::Active {
@@ -147,7 +147,8 @@ pub(super) fn add_version(
             .because("a patient cannot replace a retained record: add another record"));
     }
     if record.version >= VERSIONS_MAX {
-        return Err(error::LIMIT.because("the record has 1000 versions: add another record"));
+        let reason = format!("the record has {VERSIONS_MAX} versions: add another record");
+        return Err(error::LIMIT.because(reason));
     }
     if new.version != record.version + 1 {
         let reason = "the version does not follow on the current one";

@@ -18,7 +18,30 @@ const AUTHORITIES: &[&str] = &["hospital-admin", "regulator", "auditor"];
 pub(crate) fn contract() -> Contract {
     let contract = Contract::new("records", "encrypted records and access to them");
     let contract = keeping(reading(passing(opening(writing(contract)))));
-    screening(feeding(moving(permitting(withdrawing(contract)))))
+    whole_charts(screening(feeding(moving(permitting(withdrawing(contract))))))
+}
+
+fn whole_charts(contract: Contract) -> Contract {
+    let list =
+        "lists the caller's patients, each with a digest of the records that the caller could open";
+    let erase = "erases several of the calling patient's records, all or none";
+    contract
+        .function(
+            Function::evaluate(
+                "ListCharts",
+                list,
+                &["purpose", "after", "limit"],
+                list::charts::list,
+            )
+            .roles(READERS)
+            .errors(&[PERSON, codes::VALUE]),
+        )
+        .function(
+            Function::submit("EraseMany", erase, &["recordIds"], erase::erase_many)
+                .roles(PATIENT)
+                .errors(&[PERSON, ABSENT, RETAINED, HELD, LIMIT, codes::VALUE])
+                .events(&[RECORDS_ERASED]),
+        )
 }
 
 fn screening(contract: Contract) -> Contract {

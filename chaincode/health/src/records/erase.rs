@@ -4,29 +4,71 @@
 //! stays: a tombstone, the ids of its data keys so that none serves again, grants that name its id, and the trail. Vaults
 //! see the tombstone ([`crate::access::is_erased`]) and delete contents, wraps and shares.
 
-use carecord_chaincode::{Context, ContractError};
+use std::collections::BTreeSet;
+
+use carecord_chaincode::{Context, ContractError, codes};
 use x509_parser::time::ASN1Time;
 
 use super::{add::change, derived, retention, withdraw};
 use crate::{
     audit::{self, Act},
-    common_events::RECORD_ERASED,
+    common_events::{RECORD_ERASED, RECORDS_ERASED},
     consent::lookup,
     error,
     ids::Id,
     model::{Record, RecordStatus, Subject, Tombstone},
+    page::PAGE_MAX,
     person, policy,
+    record_limits::VERSIONS_MAX,
     state_keys::records as keys,
 };
 
 /// `Erase(recordId)`: by the patient. A retracted or withdrawn record also by an administrator of the hospital that filed it.
 pub(super) fn erase(context: &mut Context<'_>, id: Id) -> Result<Tombstone, ContractError> {
     let actor = person::actor(context)?;
+    let (record, tombstone) = erase_one(context, &actor, &id)?;
+    lookup::bump_epoch(context, &record.owner)?;
+    context.event(RECORD_ERASED, &change(&record))?;
+    Ok(tombstone)
+}
+
+/// `EraseMany(recordIds)`: each record is checked and logged as `Erase` would do it.
+pub(super) fn erase_many(
+    context: &mut Context<'_>,
+    ids: Vec<Id>,
+) -> Result<Vec<Tombstone>, ContractError> {
+    let patient = person::caller(context)?;
+    if !(1..=PAGE_MAX as usize).contains(&ids.len()) || BTreeSet::from_iter(&ids).len() < ids.len()
+    {
+        let reason = format!("name 1 to {PAGE_MAX} records, each of them once");
+        return Err(codes::VALUE.because(reason).at("/recordIds"));
+    }
+    let (mut tombstones, mut changes, mut versions) = (Vec::new(), Vec::new(), 0);
+    for id in ids {
+        let (record, tombstone) = erase_one(context, &patient, &id)?;
+        versions += record.version;
+        if versions > VERSIONS_MAX {
+            let reason = format!("one transaction erases at most {VERSIONS_MAX} versions");
+            return Err(error::LIMIT.because(reason));
+        }
+        changes.push(change(&record));
+        tombstones.push(tombstone);
+    }
+    lookup::bump_epoch(context, &patient.id)?;
+    context.event(RECORDS_ERASED, &changes)?;
+    Ok(tombstones)
+}
+
+fn erase_one(
+    context: &mut Context<'_>,
+    actor: &Subject,
+    id: &Id,
+) -> Result<(Record, Tombstone), ContractError> {
     let absent = || error::ABSENT.because("no such record, or none that the caller may erase");
-    let record: Record = context.get(&keys::record(&id))?.ok_or_else(absent)?;
+    let record: Record = context.get(&keys::record(id))?.ok_or_else(absent)?;
     let may_erase = record.owner == actor.id
         || (record.status == RecordStatus::Retracted
-            && withdraw::is_filed_by(context, &record, &actor)?);
+            && withdraw::is_filed_by(context, &record, actor)?);
     if !may_erase {
         return Err(absent());
     }
@@ -35,15 +77,13 @@ pub(super) fn erase(context: &mut Context<'_>, id: Id) -> Result<Tombstone, Cont
     for copy in derived::of(context, &record)? {
         let kept = retention::against_erasure(context, &copy)?;
         if kept.until.is_none() && kept.holds.is_empty() {
-            bury(context, &actor, &patient, &copy)?;
+            bury(context, actor, &patient, &copy)?;
         } else {
-            derived::restrict(context, &actor, copy, true, true)?;
+            derived::restrict(context, actor, copy, true, true)?;
         }
     }
-    let tombstone = bury(context, &actor, &patient, &record)?;
-    lookup::bump_epoch(context, &patient.id)?;
-    context.event(RECORD_ERASED, &change(&record))?;
-    Ok(tombstone)
+    let tombstone = bury(context, actor, &patient, &record)?;
+    Ok((record, tombstone))
 }
 
 /// Replaces a record by its tombstone.

@@ -1,5 +1,7 @@
 //! Lists of records: one's own, and those that others let one open.
 
+pub(super) mod charts;
+
 use carecord_chaincode::{Context, ContractError, codes};
 
 use crate::{
@@ -19,19 +21,20 @@ use crate::{
     page::{self, PAGE_MAX, Page},
     person,
     state_keys::records as keys,
-    vocabulary::{Decision, Purpose, Verb},
+    vocabulary::{Decision, Effect, Purpose, Verb},
 };
 
-/// Most patients and records that one call looks at; then its page ends, however short.
+/// Most records that one call looks at; then its page ends, however short.
 pub(super) const SCAN_MAX: usize = 10_000;
+/// Most patients that one call looks at. Each takes several range queries, which a peer limits.
+pub(super) const PATIENTS_MAX: usize = 200;
 /// No id comes after it.
 pub(super) const LAST_ID: &str = "ffffffffffffffffffffffffffffffff";
 
 /// A reader's way through other people's records, for one page.
 struct Scan {
-    person: Subject,
-    purpose: Purpose,
-    limit: usize,
+    /// The most items, and the most records to look at.
+    limits: (usize, usize),
     looked_at: usize,
     items: Vec<Record>,
 }
@@ -105,17 +108,21 @@ pub(super) fn for_me(
     let person = person::caller(context)?;
     let limit = page::limit(limit)?;
     let (from_patient, from_record) = bookmark(&after)?;
-    let mut scan = Scan { person, purpose, limit, looked_at: 0, items: Vec::new() };
+    let mut scan = Scan::new(limit, SCAN_MAX);
     let mut behind = from_patient.to_owned();
-    while let Some(patient) = granting_patient(context, &scan.person, &behind)? {
+    for _ in 0..PATIENTS_MAX {
+        let Some(patient) = granting_patient(context, &person, &behind)? else {
+            return Ok(Page { items: scan.items, next: String::new() });
+        };
+        let view = View::of(context, &person, &patient, purpose)?;
         let from = if patient.as_str() == from_patient { from_record } else { "" };
-        let last = scan.chart(context, &patient, from)?;
+        let last = scan.chart(context, &view, &patient, from)?;
         behind = format!("{patient}~{}", last.as_ref().map_or(LAST_ID, Id::as_str));
         if scan.is_over() {
-            return Ok(Page { items: scan.items, next: behind });
+            break;
         }
     }
-    Ok(Page { items: scan.items, next: String::new() })
+    Ok(Page { items: scan.items, next: behind })
 }
 
 fn bookmark(after: &str) -> Result<(&str, &str), ContractError> {
@@ -131,19 +138,26 @@ fn bookmark(after: &str) -> Result<(&str, &str), ContractError> {
 // === impl Scan ===
 
 impl Scan {
+    fn new(items_max: usize, looked_at_max: usize) -> Self {
+        Self { limits: (items_max, looked_at_max), looked_at: 0, items: Vec::new() }
+    }
+
     fn is_over(&self) -> bool {
-        self.items.len() == self.limit || self.looked_at >= SCAN_MAX
+        self.items.len() == self.limits.0 || self.looked_at >= self.limits.1
     }
 
     /// Goes through a patient's records behind `from`; answers the one at which the page ended, if it did.
     fn chart(
         &mut self,
         context: &mut Context<'_>,
+        view: &View,
         owner: &Id,
         from: &str,
     ) -> Result<Option<Id>, ContractError> {
-        self.looked_at += 1;
-        let view = View::of(context, &self.person, owner, self.purpose)?;
+        let may_read = view.permits(context.now()).any(|it| it.verbs.contains(&Verb::Read));
+        if !may_read && view.reader.id != *owner {
+            return Ok(None);
+        }
         let mut after = from.to_owned();
         loop {
             let owned =
@@ -152,7 +166,7 @@ impl Scan {
                 self.looked_at += 1;
                 if let Some(record) = context.get::<Record>(&keys::record(&id))?
                     && view.sight(context, &record)? == Sight::Open
-                    && !lookup::is_of_stopped_study(context, self.person.role, &record.tags)?
+                    && !lookup::is_of_stopped_study(context, view.reader.role, &record.tags)?
                 {
                     self.items.push(record);
                 }
@@ -201,6 +215,13 @@ impl View {
         };
         let is_screened = screening::is_enabled(context, owner)?;
         Ok(Self { reader, purpose, grants, claimed, is_screened })
+    }
+
+    /// The permits that are in force.
+    fn permits(&self, now: i64) -> impl Iterator<Item = &Grant> {
+        self.grants.iter().filter(move |it| {
+            it.effect == Effect::Permit && it.revoked.is_none() && it.from <= now && now < it.until
+        })
     }
 
     pub(super) fn sight(

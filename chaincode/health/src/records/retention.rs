@@ -111,6 +111,17 @@ pub(super) fn against_erasure(
     Ok(kept)
 }
 
+/// Whether a legal hold keeps a record now.
+pub(super) fn is_held(context: &mut Context<'_>, record: &Record) -> Result<bool, ContractError> {
+    /// Up to their limit, peers of 0.3.0 read every version here. A rolling upgrade needs equal read sets.
+    const RELEASED_VERSIONS_MAX: u64 = 1000;
+    let holds = match record.version < RELEASED_VERSIONS_MAX {
+        true => reasons(context, record)?.holds,
+        false => holds::of(context, &record.id)?,
+    };
+    Ok(holds.iter().any(|hold| hold.holds(context.now())))
+}
+
 /// What keeps a record now.
 pub(super) fn reasons(context: &mut Context<'_>, record: &Record) -> Result<Kept, ContractError> {
     let set: Option<Retention> = context.get(&keys::retention(&record.id))?;

@@ -19,7 +19,7 @@ use crate::{
     model::{Record, Version},
     page::{self, PAGE_MAX, Page},
     person,
-    records::list::{LAST_ID, SCAN_MAX},
+    records::list::{LAST_ID, PATIENTS_MAX, SCAN_MAX},
     state_keys::records as keys,
     vocabulary::{Effect, Purpose, Role, Verb},
 };
@@ -61,7 +61,7 @@ pub(super) fn writable(
     limit: u32,
 ) -> Result<Page<Id>, ContractError> {
     let (author, limit, mut items) = (person::caller(context)?, page::limit(limit)?, Vec::new());
-    for _ in 0..SCAN_MAX {
+    for _ in 0..PATIENTS_MAX {
         let Some(patient) = granting_patient(context, &author, &after)? else {
             return Ok(Page { items, next: String::new() });
         };

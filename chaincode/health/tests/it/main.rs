@@ -33,6 +33,7 @@ mod keepers;
 mod leak;
 mod links;
 mod lists;
+mod long_life;
 mod matching;
 mod metadata;
 mod mirror;

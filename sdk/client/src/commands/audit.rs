@@ -8,12 +8,12 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use carecord_channel::Bundle;
-use carecord_health::audit::{Entry, Mandate};
+use carecord_health::audit::{Entry, Mandate, bookmark_at};
 use carecord_health::ids::Id;
 use carecord_health::office::Ground;
 use carecord_health::vocabulary::Purpose;
 use carecord_sdk::fhir::audit::{audit_event, provenance};
-use carecord_sdk::health::Person;
+use carecord_sdk::health::{Person, calls};
 use clap::{Args, Subcommand};
 use futures::future::LocalBoxFuture;
 use serde::Serialize;
@@ -96,6 +96,9 @@ pub(super) struct Trail {
     /// Read this patient's log, as their guardian or representative. It does not include claims in circles.
     #[arg(long, value_name = "PATIENT", conflicts_with_all = ["mandate", "own"])]
     ward: Option<String>,
+    /// Read only the entries of the last DAYS days.
+    #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]
+    days: Option<u32>,
 }
 
 // === impl Audit ===
@@ -134,6 +137,11 @@ impl Trail {
         complete.map(|()| entries)
     }
 
+    /// The time of the oldest entry that is wanted, in seconds since 1970.
+    fn since(&self) -> i64 {
+        self.days.map_or(0, |days| now_unix_s() - i64::from(days) * 86_400)
+    }
+
     /// With `warn`, a circle with a damaged ledger is skipped. An auditor gets everything or a failure.
     async fn read(&self, session: &Session, warn: Option<Output>) -> Outcome<Log> {
         if let Some(ward) = &self.ward {
@@ -151,12 +159,26 @@ impl Trail {
                 .map(|it| (it.items, None, it.is_incomplete))?,
         };
         let (mut entries, mut complete) = (Vec::new(), Ok(()));
+        let start = bookmark_at(self.since());
+        let from = |after: &str| if after.is_empty() { start.clone() } else { after.to_owned() };
+        let own_acts = |after: &str, limit| calls::audit::list_my_acts(&from(after), limit);
         for (channel, person) in places {
             let found = match (&mandate, role) {
-                (Some(mandate), _) => person.audit_under(mandate).await,
-                (None, Some(PATIENT)) => person.my_audit().await,
+                (Some(mandate), _) => {
+                    person
+                        .all_pages(|after, limit| {
+                            calls::audit::list_for_auditor(mandate, &from(after), limit)
+                        })
+                        .await
+                }
+                (None, Some(PATIENT)) => {
+                    person
+                        .all_pages(|after, limit| calls::audit::list_mine(&from(after), limit))
+                        .await
+                }
                 (None, _) => {
-                    let (acts, answered) = across(&person, async |it| it.my_acts().await).await?;
+                    let (acts, answered) =
+                        across(&person, async |it| it.all_pages(own_acts).await).await?;
                     complete = complete.and(answered);
                     Ok(acts)
                 }
@@ -175,7 +197,11 @@ impl Trail {
             Rc::<str>::from(self.caller.chain.channel(session)?),
         );
         let entries = person.audit_of_ward(ward).await.map_err(|error| from_sdk(&error))?;
-        let entries = entries.into_iter().map(|it| (it, Rc::clone(&channel))).collect();
+        let entries = entries
+            .into_iter()
+            .filter(|it| it.at >= self.since())
+            .map(|it| (it, Rc::clone(&channel)))
+            .collect();
         Ok(Log { entries, lacks_circle: false, complete: Ok(()) })
     }
 

@@ -4,10 +4,11 @@ use carecord_health::consent::Grant;
 use carecord_health::error::ABSENT;
 use carecord_health::ids::{Id, MspId};
 use carecord_health::model::Tombstone;
+use carecord_health::page::PAGE_MAX;
 use carecord_health::records::Move;
 use carecord_proto::carecord::vault::SignedReceipt;
 
-use super::{Person, parse, random_id};
+use super::{Person, json, parse, random_id};
 use crate::vault::RECORDS_PER_REQUEST;
 use crate::{Contract, Error, operation};
 
@@ -43,9 +44,13 @@ impl Person {
     /// already the receipts are fetched, so a call that was broken off can be repeated.
     pub async fn erase_all(&self, records: &[Id], erased: &mut Vec<Erased>) -> Result<(), Error> {
         operation(async {
-            for records in records.chunks(RECORDS_PER_REQUEST) {
+            for records in records.chunks(RECORDS_PER_REQUEST.min(PAGE_MAX as usize)) {
                 let (mut tombstones, mut last) = (Vec::new(), None);
                 let erasing = async {
+                    if let Some((all, tx_id)) = Box::pin(self.erase_together(records)).await? {
+                        (tombstones, last) = (all, Some(tx_id));
+                        return Ok(());
+                    }
                     for record in records {
                         let (tombstone, tx_id) = self.tombstone(record).await?;
                         tombstones.push(tombstone);
@@ -62,6 +67,24 @@ impl Person {
             Ok(())
         })
         .await
+    }
+
+    /// Erases records in one transaction. `None` if that is refused: erasing them one by one then finds the cause.
+    async fn erase_together(
+        &self,
+        records: &[Id],
+    ) -> Result<Option<(Vec<Tombstone>, String)>, Error> {
+        let (left, tx_id): (Vec<Tombstone>, _) = match self
+            .submit_noted("records:EraseMany", [json(&records)])
+            .await
+        {
+            Err(error) if error.refused().is_some() || error.is_of_older_peer() => return Ok(None),
+            erased => erased?,
+        };
+        match left.iter().map(|it| &it.record).eq(records) {
+            true => Ok(Some((left, tx_id))),
+            false => Err(Error::Untrusted("a peer reports other records than were erased")),
+        }
     }
 
     /// What is left of a record, and the transaction if it is erased only now.

@@ -22,7 +22,7 @@ use crate::{
     vocabulary::{Effect, Purpose},
 };
 
-/// Most people who are or were guardians of one patient.
+/// Most current and proposed guardians of one patient.
 pub const GUARDIANS_MAX: usize = 16;
 
 /// The guardianship by which one person may act for another now.
@@ -53,8 +53,8 @@ fn find(
 /// Everyone who is or was a guardian of a patient, those who have not accepted included.
 pub(crate) fn all(context: &mut Context<'_>, patient: &Id) -> Result<Vec<Guardian>, ContractError> {
     let listed = |context: &mut Context<'_>| {
-        let page = page::index(context, "guardian", &[patient.as_str()], "", GUARDIANS_MAX)?;
-        Ok(BTreeSet::from_iter(page.items.into_iter().flatten().filter_map(Id::new)))
+        let listed = page::whole(context, "guardian", &[patient.as_str()])?;
+        Ok(BTreeSet::from_iter(listed.into_iter().flatten().filter_map(Id::new)))
     };
     let mut ids = listed(context)?;
     ids.extend(status::of_parent(context, listed)?.into_iter().flatten());

@@ -66,8 +66,9 @@ pub(super) fn add(context: &mut Context<'_>, new: NewGuardian) -> Result<Guardia
     {
         return Err(error::TAKEN.because("the guardianship is there already"));
     }
-    if all(context, &new.patient)?.len() >= GUARDIANS_MAX {
-        return Err(error::LIMIT.because("the patient had 16 guardians"));
+    let guardians = all(context, &new.patient)?;
+    if guardians.iter().filter(|it| it.is_open(context.now())).count() >= GUARDIANS_MAX {
+        return Err(error::LIMIT.because("the patient has 16 guardians"));
     }
     closure::check_not_duplicate(context, &patient.id)?;
     if closure::in_force(context, &new.guardian)?.is_some() {

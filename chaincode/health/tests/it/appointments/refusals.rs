@@ -9,6 +9,30 @@ use super::clinic::{Clinic, DAY, HOUR, Who};
 use crate::town::{nobody, random_cid, random_id};
 
 #[test]
+fn a_long_history_of_requests_is_neither_refused_nor_read_again() {
+    let mut clinic = Clinic::new();
+    let patient = clinic.patient.clone();
+    let surgery = |clinic: &Clinic| {
+        let mut request = clinic.new_request(2);
+        request["specialty"] = json!("surgery");
+        request.to_string()
+    };
+    let _: Value = clinic.town.ok(&patient.identity, &["appointments:Request", &surgery(&clinic)]);
+    // Making each request in turn would read all earlier ones.
+    let id = clinic.request(&patient, 2);
+    clinic.act(&patient, "Cancel", &id);
+    crate::long_life::repeat_rows(&mut clinic.town, &id, carecord_health::appointments::KEPT_MAX);
+    clinic.pass(2 * DAY);
+    let id = clinic.request(&patient, 2);
+    clinic.act(&patient, "Cancel", &id);
+    let next = ["appointments:Request", &clinic.new_request(2).to_string()];
+    assert!(crate::long_life::reads(&mut clinic.town, &patient, &next) < 30);
+    let again = ["appointments:Request", &surgery(&clinic)];
+    let refusal = clinic.town.ledger.evaluate("health", &patient.identity, &again).message;
+    assert!(refusal.contains("an open request for this specialty"), "{refusal}");
+}
+
+#[test]
 fn requests_that_make_no_sense_are_refused() {
     let mut clinic = Clinic::new();
     let patient = std::mem::replace(&mut clinic.patient, nobody());
