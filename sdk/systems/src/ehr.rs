@@ -19,6 +19,7 @@ mod people;
 mod redact;
 mod searches;
 mod server;
+mod spool;
 mod trouble;
 pub(crate) mod versions;
 mod who;
@@ -32,12 +33,14 @@ use carecord_client::error::{Failure, Outcome};
 use carecord_client::restored::Marker;
 use carecord_client::session::Session;
 use carecord_client::state::remove_if_present;
+use carecord_health::ids::Id;
 use carecord_sdk::fhir::charts::Charted;
 use clap::{Args, ValueEnum};
 use serde::{Deserialize, Serialize};
 
 pub(crate) use absences::Absences;
 pub(crate) use attachments::{Content, Fetcher, Unfetched};
+pub(crate) use bulk::Export;
 pub(crate) use changes::{Change, Feed, Lists};
 pub(crate) use directory::fingerprint;
 pub(crate) use files::Files;
@@ -90,6 +93,11 @@ pub(crate) enum Source {
     Export(Server, Option<String>),
     Folder(PathBuf),
 }
+
+/// The people whose charts are read, each with what was there before.
+pub(crate) type Wanted<'a> = BTreeMap<&'a Id, Option<&'a Known>>;
+/// Files, each time with the people whose charts they have in full.
+type Batches<'a> = Box<dyn Iterator<Item = Outcome<(Vec<&'a Id>, Files)>> + 'a>;
 
 /// What was there when somebody was read last.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -185,23 +193,33 @@ impl Ehr {
 }
 
 impl Source {
-    /// All at once, unless it is asked patient by patient; `known` resources are gone from a server only if it says so.
+    /// None if the source is asked patient by patient.
     ///
-    /// A running export is saved in `job_file`, so that it can be resumed.
-    pub(crate) async fn files(
+    /// `export` is the last export, to which only changes are added. A running one is saved in `job_file`, so that it can be resumed.
+    pub(crate) async fn batches<'a>(
         &self,
-        known: BTreeSet<String>,
+        (wanted, links): (&Wanted<'a>, &Links),
+        export: &'a mut Option<Export>,
         job_file: Option<&Path>,
-    ) -> Outcome<Option<Files>> {
+    ) -> Outcome<Option<Batches<'a>>> {
         // An export that is resumed after another way of reading would bring older data back.
         job_file.filter(|_| !matches!(self, Self::Export(..))).map_or(Ok(()), remove_if_present)?;
         match self {
             Self::Patients(_) => Ok(None),
             Self::Export(server, group) => {
-                Box::pin(bulk::export(server, group.as_deref(), known, job_file)).await.map(Some)
+                let request =
+                    bulk::Request { server, group: group.as_deref(), wanted, links, job_file };
+                let current = Box::pin(request.run(export.take())).await?;
+                Ok(Some(Box::new(export.insert(current).batches(
+                    wanted,
+                    links,
+                    bulk::BATCH_BYTES,
+                )?)))
             }
             Self::Folder(folder) => {
-                directory::at_rest(folder).await.and_then(|()| directory::read(folder)).map(Some)
+                directory::at_rest(folder).await?;
+                let all = (wanted.keys().copied().collect(), directory::read(folder)?);
+                Ok(Some(Box::new(std::iter::once(Ok(all)))))
             }
         }
     }

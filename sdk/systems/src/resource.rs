@@ -9,7 +9,7 @@ use carecord_sdk::fhir::{date, find};
 use serde_json::Value;
 
 /// Fields that name the patient whom a resource is about.
-const ABOUT: [&str; 5] = ["subject", "patient", "beneficiary", "for", "individual"];
+pub(crate) const ABOUT: [&str; 5] = ["subject", "patient", "beneficiary", "for", "individual"];
 /// Security labels of HL7's ActCode system that mean "not to be disclosed to the patient".
 const NOT_FOR_PATIENT: [&str; 3] = ["NOPAT", "TBOO", "PHY"];
 /// The id under which a result that is preliminary again contains its last final version.

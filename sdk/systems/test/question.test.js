@@ -49,6 +49,9 @@ test("a type that the EHR does not use may be refused", async (t) => {
   const server = Object.assign(await ehr(t, resources), { mischief: refusing("Observation") });
   await ask("lacks=asthma");
   await fails(answer(server.url), /--unused Observation/);
+  server.mischief = (url) => (url.searchParams.has("category") ? undefined : refusing("Observation")(url));
+  await fails(answer(server.url), /Observation resources only by category/);
+  server.mischief = refusing("Observation");
   assert.deepEqual(await answer(`${server.url} --unused Observation`), ["lacks=asthma"]);
 });
 

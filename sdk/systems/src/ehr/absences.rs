@@ -11,9 +11,6 @@ use super::people::{name_of, patient_id};
 use super::searches::KINDS;
 use super::{Files, Known};
 
-/// If at least this many resources are all that one search listed, and all answer 404, a permission may have been lost.
-const VANISHED_MIN: usize = 2;
-
 #[derive(Default)]
 pub(crate) struct Absences<'a> {
     /// The gaps that affect every chart.
@@ -95,7 +92,8 @@ impl<'a> Absences<'a> {
                 vanished.entry(search(name)).or_default().push(gap);
             }
         }
-        vanished.retain(|search, gaps| gaps.len() >= VANISHED_MIN && !fruitful.contains(search));
+        // If all that one search had listed answers 404, a permission may have been lost.
+        vanished.retain(|search, _| !fruitful.contains(search));
         let patients = now.patients.iter().map(String::as_str).chain(linked.iter().copied());
         let unplaced = patients.filter_map(|id| self.by_patient.get(id)).flatten();
         kept.into_iter().chain(vanished.into_values().flatten()).chain(unplaced).cloned().collect()

@@ -37,6 +37,8 @@ pub(crate) enum Cause {
     Failed,
     /// The server said that its answer is incomplete.
     Withheld,
+    /// The server demands a category, and may have some that are not asked for.
+    Narrowed,
     /// A file, a line or an entry cannot be read.
     Unreadable,
     /// A directory has something that may hold resources and is not read, or it has only a part of the data.

@@ -9,6 +9,7 @@ mod tests;
 mod transport;
 
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use bytes::Bytes;
@@ -20,6 +21,7 @@ use hyper::{Request, Response, StatusCode, http::request::Builder};
 use url::Url;
 
 use super::login::{Credentials, Login};
+use super::spool::Spool;
 use super::unusable;
 pub(super) use refusal::{Refusal, reason_of, request_of};
 use transport::{Arrival, Fault, Purpose, Transport};
@@ -114,15 +116,16 @@ impl Http {
         self.with_token(built(request, Bytes::new())?, &url, Purpose::Status).await
     }
 
-    /// Fetches a file of an export. A host that gets no token may be any host.
+    /// Fetches a file of an export into a spool. A host that gets no token may be any host.
     pub(super) async fn download(
         &self,
         address: &str,
         needs_token: bool,
+        spool: &Arc<Spool>,
     ) -> Outcome<Response<Bytes>> {
         let url = self.resolve(address)?;
         let request = Request::get("/").header(header::ACCEPT, "application/fhir+ndjson");
-        let request = built(request, Bytes::new())?;
+        let request = built(request.extension(Arc::clone(spool)), Bytes::new())?;
         if !needs_token {
             let answer = self.with_retries(|| Ok(request.clone()), &url, Purpose::File).await?;
             // Some servers say that their files need no token, and then ask for it.

@@ -128,6 +128,8 @@ impl Server {
                 if listings.iter().any(|(_, _, it)| it.refusal().is_none()) {
                     to.note_split(kind, listings, is_refused.then_some(known));
                     if is_refused {
+                        // Unlike statuses and intents, categories are an open set.
+                        to.gaps.extend((parameter == "category").then(|| narrowed(kind)));
                         return Ok(Listing::default());
                     }
                 }
@@ -255,6 +257,11 @@ impl Fetched {
             self.searches.extend(listing.names.into_iter().map(|name| (name, narrower.clone())));
         }
     }
+}
+
+fn narrowed(kind: &str) -> Gap {
+    let why = "the server demands a category, so resources in unusual ones are not found; --via bulk reads all";
+    Gap::new(Extent::unseen(kind), Cause::Narrowed, kind, why)
 }
 
 /// The ways to split the search for a type, in the order in which they are tried.

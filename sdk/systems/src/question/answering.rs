@@ -25,8 +25,8 @@ use crate::ledger;
 pub(super) struct Answer {
     #[command(flatten)]
     pub(super) caller: Caller,
-    /// Answer even if the source has data for fewer than half of the patients who opted in, or lacks a patient who
-    /// is mapped to it.
+    /// Answer even if the source has data for fewer than half of the patients who opted in, lacks a patient who
+    /// is mapped to it, or may have left out a resource type or category.
     #[arg(long)]
     few: bool,
     /// Resource type of which the EHR keeps no data, so that a refused search for it loses nothing. Repeatable.
@@ -68,7 +68,9 @@ pub(super) async fn answer(step: &Answer, output: Output) -> Outcome<()> {
             members.len()
         ));
         for (question, query) in questions {
-            if let Err(failure) = census.check_data(&query, &step.unused) {
+            let omissions =
+                if step.few { Ok(()) } else { census.check_omissions(&query, &step.unused) };
+            if let Err(failure) = census.check_data(&query, &step.unused).and(omissions) {
                 output.note(&format!("question {} is not answered", question.id));
                 refusal.get_or_insert(failure);
                 continue;
@@ -82,7 +84,16 @@ pub(super) async fn answer(step: &Answer, output: Output) -> Outcome<()> {
                 ));
             }
             ledger(|| me.answer_question(&question, &tally)).await?;
-            answered.push(json!({"question": question.id, "wording": query.wording()}));
+            let absent = census.absent_types(&query, &step.unused);
+            if !absent.is_empty() && !people.is_empty() {
+                let (id, types) = (&question.id, absent.join(", "));
+                output.note(&format!(
+                    "question {id}: counted without {types}, of which the source has none"
+                ));
+            }
+            answered.push(
+                json!({"question": question.id, "wording": query.wording(), "absentTypes": absent}),
+            );
         }
     }
     output.result(&json!({"schema": "carecord.answers/v1", "answered": answered}), || {

@@ -26,26 +26,37 @@ pub(super) const CLINICAL_TYPES: [&str; 11] = [
     "Procedure",
 ];
 
+/// From this many people on, a source without any resource of a type in [`USUAL_TYPES`] has probably left it out.
+const USUAL_FROM_PEOPLE: usize = 50;
+const USUAL_TYPES: [&str; 4] = ["Condition", "MedicationRequest", "Observation", "Procedure"];
+
 /// What a source has of a cohort's members.
 #[derive(Default)]
 pub(super) struct Census {
     pub(super) people: Vec<Facts>,
     /// The members without a chart, each with the reason.
     absent: Vec<(Id, &'static str)>,
-    /// The first gap of each resource type.
+    /// The first gap of each resource type and cause.
     gaps: Vec<Gap>,
+    /// The clinical types of which some member has a resource.
+    delivered: BTreeSet<&'static str>,
 }
 
 impl Census {
     pub(super) async fn read(source: &Source, members: &[Id], links: &Links) -> Outcome<Self> {
         let mut census = Self::default();
+        let (wanted, mut export) = (members.iter().map(|it| (it, None)).collect(), None);
+        for batch in
+            source.batches((&wanted, links), &mut export, None).await?.into_iter().flatten()
+        {
+            let (members, files) = batch?;
+            census.add(files.whole()?, &members, links);
+        }
         if let Source::Patients(server) = source {
             for member in members {
                 let files = server.patient(member, &Known::default(), links).await?;
-                census.add(files.whole()?, std::slice::from_ref(member), links);
+                census.add(files.whole()?, &[member], links);
             }
-        } else if let Some(files) = source.files(BTreeSet::new(), None).await? {
-            census.add(files.whole()?, members, links);
         }
         Ok(census)
     }
@@ -86,10 +97,34 @@ impl Census {
         Ok(())
     }
 
+    /// The types that the query needs, and of which no member has a resource.
+    pub(super) fn absent_types(&self, query: &Query, unused: &[String]) -> Vec<&'static str> {
+        let is_absent =
+            |kind: &str| !self.delivered.contains(kind) && !unused.iter().any(|it| it == kind);
+        CLINICAL_TYPES.into_iter().filter(|it| needs(query, it) && is_absent(it)).collect()
+    }
+
+    /// Fails if the source may have left out data without saying so.
+    pub(super) fn check_omissions(&self, query: &Query, unused: &[String]) -> Outcome<()> {
+        let narrowed = self.gaps.iter().filter(|it| it.cause == Cause::Narrowed);
+        let usual =
+            self.absent_types(query, unused).into_iter().find(|it| USUAL_TYPES.contains(it));
+        let why = match (narrowed.filter_map(Gap::kind).find(|it| needs(query, it)), usual) {
+            (Some(kind), _) => format!("the server lists {kind} resources only by category"),
+            (None, Some(kind)) if self.people.len() >= USUAL_FROM_PEOPLE => {
+                format!("the source has no {kind} resource for any of {} people", self.people.len())
+            }
+            _ => return Ok(()),
+        };
+        Err(Failure::new(Code::PatientsWait, format!("the counts could be wrong, because {why}"))
+            .hint("read the source another way with --via, or add --few if it is complete"))
+    }
+
     /// Fails if the source has withheld data that the query needs. The EHR keeps nothing of the `unused` types.
     pub(super) fn check_data(&self, query: &Query, unused: &[String]) -> Outcome<()> {
         let matters = |kind: &str| needs(query, kind) && !unused.iter().any(|it| it == kind);
-        let Some(gap) = self.gaps.iter().find(|gap| gap.kind().is_none_or(matters)) else {
+        let mut gaps = self.gaps.iter().filter(|it| it.cause != Cause::Narrowed);
+        let Some(gap) = gaps.find(|gap| gap.kind().is_none_or(matters)) else {
             return Ok(());
         };
         let data = gap.kind().map_or_else(|| "data".to_owned(), |kind| format!("{kind} resources"));
@@ -106,11 +141,11 @@ impl Census {
         Err(Failure::new(Code::PatientsWait, cause).hint(hint))
     }
 
-    fn add(&mut self, files: &Files, members: &[Id], links: &Links) {
+    fn add(&mut self, files: &Files, members: &[&Id], links: &Links) {
         let sorted = files.sorted();
         let people = sorted.people(links);
         self.add_gaps(sorted.absences.common.iter().chain(sorted.absences.unassigned()));
-        for member in members {
+        for &member in members {
             let mut known = Known::default();
             match people.find(member, &mut known, &mut Vec::new()) {
                 Finding::Chart(chart) => {
@@ -120,6 +155,8 @@ impl Census {
                     let referred = values.iter().flat_map(references).filter_map(target).collect();
                     self.add_gaps(&people.gaps(&Known::default(), &known, &referred));
                     self.add_gaps(&Vec::from_iter(values.iter().filter_map(Gap::of_subset)));
+                    let has = |kind: &&str| chart.iter().any(|it| it.resource.kind == *kind);
+                    self.delivered.extend(CLINICAL_TYPES.into_iter().filter(has));
                     self.people.push(Facts::of(&chart));
                 }
                 Finding::Gone(reason) | Finding::Unclear(reason) => {
@@ -132,7 +169,7 @@ impl Census {
     /// A Patient who is merely linked may be somebody else, and has not opted in.
     fn add_gaps<'g>(&mut self, gaps: impl IntoIterator<Item = &'g Gap>) {
         for gap in gaps.into_iter().filter(|it| it.cause != Cause::Linked) {
-            if self.gaps.iter().all(|it| it.kind() != gap.kind()) {
+            if self.gaps.iter().all(|it| it.kind() != gap.kind() || it.cause != gap.cause) {
                 self.gaps.push(gap.clone());
             }
         }
@@ -143,7 +180,7 @@ async fn is_on_exporting_server(source: &Source, member: &Id, links: &Links) -> 
     let Source::Export(server, _) = source else { return Ok(false) };
     let files = Box::pin(server.patient(member, &Known::default(), links)).await?;
     let mut census = Census::default();
-    census.add(&files, std::slice::from_ref(member), links);
+    census.add(&files, &[member], links);
     Ok(!census.people.is_empty())
 }
 

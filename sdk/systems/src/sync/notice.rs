@@ -47,6 +47,9 @@ fn sentence(cause: Cause, kinds: &[&str], system: &str) -> String {
             format!("Some {data} could not be read from {source}, {so}.")
         }
         Cause::Withheld => format!("Some {data} was left out by {source}, {so}."),
+        Cause::Narrowed => format!(
+            "Only the usual categories of {data} can be requested from {source}, so entries in others may be missing."
+        ),
         Cause::Unassigned => {
             format!("Some {data} in {source} does not say clearly which patient it is about, {so}.")
         }

@@ -19,7 +19,8 @@ use super::roster::{Placed, Roster};
 use super::update::Update;
 use super::writing::Writer;
 use crate::ehr::{
-    Cause, Change, Extent, Feed, Gap, LeftOut, Links, Lists, People, Server, Source, fingerprint,
+    Cause, Change, Export, Extent, Feed, Gap, LeftOut, Links, Lists, People, Server, Source,
+    fingerprint,
 };
 
 const PATIENTS_AT_ONCE: usize = 4;
@@ -63,6 +64,8 @@ pub(super) struct Rounds {
     withdrawals: BTreeMap<Id, Instant>,
     /// Whether a part of the directory or export was unreadable when it was last read.
     is_source_faulty: bool,
+    /// The last export, so that the next one need only have the changes.
+    export: Option<Export>,
 }
 
 impl Rounds {
@@ -88,6 +91,7 @@ impl Rounds {
             resting,
             withdrawals: BTreeMap::new(),
             is_source_faulty: false,
+            export: None,
         }
     }
 
@@ -101,26 +105,8 @@ impl Rounds {
                 && self.resting.get(*person).is_none_or(|(since, rest)| since.elapsed() >= *rest)
         };
         let due = Vec::from_iter(allowing.keys().filter(is_due));
-        let known = due.iter().filter_map(|it| self.journal.pages.get(*it));
-        let files = if due.is_empty() {
-            None
-        } else {
-            let names = known.flat_map(|it| it.known.names.iter().cloned()).collect();
-            self.source.files(names, Some(&self.journal.export_file())).await?
-        };
-        let stored = due.iter().flat_map(|person| self.journal.copy(person).resources);
-        let patients =
-            stored.filter(|(name, _)| name.starts_with("Patient/")).map(|(_, it)| it.text);
-        let files = files.map(|it| it.with_unchanged_patients(patients));
-        let sorted = files.as_ref().map(|files| files.sorted());
-        let people = sorted.as_ref().map(|sorted| sorted.people(&links));
-        let (mut report, pages) =
-            self.each((&due, &allowing), people.as_ref(), (&links, now)).await;
-        if let Some(sorted) = &sorted {
-            report.leave(None, sorted.left_out.iter().cloned());
-            report.miss(None, &sorted.absences.common);
-            self.is_source_faulty = sorted.absences.common.iter().any(Gap::is_fault);
-        }
+        let mut pages = Vec::new();
+        let report = Box::pin(self.read((&due, &allowing), (&links, now), &mut pages)).await;
         for (person, page) in pages {
             let rest = self.resting.remove(&person).map_or(REST, |(_, it)| REST_MAX.min(it * 2));
             self.resting
@@ -128,6 +114,7 @@ impl Rounds {
             self.distrust_duplicates(&page)?;
             self.journal.pages.insert(person, page);
         }
+        let mut report = report?;
         report.absorb(Box::pin(self.withdraw_misfiled(&links, incomplete.is_none())).await?);
         self.options.is_all_due = false;
         report.leave(None, Box::pin(self.announce(&allowing, now, begun)).await);
@@ -138,6 +125,50 @@ impl Rounds {
         let is_refusing = |person: &&Id| incomplete.is_none() && !self.roster.has(person);
         let not_allowing = links.listed().filter(is_refusing).cloned().collect();
         Ok(Report { patients: allowing.len(), not_allowing, incomplete, ..report })
+    }
+
+    /// Updates those who are due. `pages` gets their new pages, even if a later batch fails.
+    async fn read(
+        &mut self,
+        (due, channels): (&[&Id], &Placed),
+        (links, now): (&Links, i64),
+        pages: &mut Vec<(Id, Page)>,
+    ) -> Outcome<Report> {
+        if due.is_empty() {
+            return Ok(Report::default());
+        }
+        let page = |person: &Id| self.journal.pages.get(person);
+        // Somebody who is new, or is linked anew, may have joined the export with older data.
+        let are_known =
+            due.iter().all(|it| page(it).is_some_and(|page| page.marks == links.revision(it)));
+        let mut export = self.export.take().filter(|_| are_known);
+        let wanted = due.iter().map(|it| (*it, page(it).map(|page| &page.known))).collect();
+        let job_file = self.journal.export_file();
+        let Some(batches) =
+            self.source.batches((&wanted, links), &mut export, Some(&job_file)).await?
+        else {
+            return Ok(self.each((due, channels), None, (links, now), pages).await);
+        };
+        let (mut reports, mut left_out, mut gaps) = (Vec::new(), BTreeSet::new(), Vec::new());
+        for batch in batches {
+            let (due, files) = batch?;
+            let stored = due.iter().flat_map(|person| self.journal.copy(person).resources);
+            let patients =
+                stored.filter(|(name, _)| name.starts_with("Patient/")).map(|(_, it)| it.text);
+            let files = files.with_unchanged_patients(patients);
+            let sorted = files.sorted();
+            reports.push(
+                self.each((&due, channels), Some(&sorted.people(links)), (links, now), pages).await,
+            );
+            left_out.extend(sorted.left_out);
+            // These are the same in every batch.
+            gaps = sorted.absences.common;
+        }
+        let mut report: Report = reports.into_iter().sum();
+        report.leave(None, left_out);
+        report.miss(None, &gaps);
+        (self.export, self.is_source_faulty) = (export, gaps.iter().any(Gap::is_fault));
+        Ok(report)
     }
 
     /// `now` is the source's time when the round had `begun`.
@@ -259,7 +290,8 @@ impl Rounds {
         (due, channels): (&[&Id], &Placed),
         people: Option<&People<'_, '_>>,
         (links, now): (&Links, i64),
-    ) -> (Report, Vec<(Id, Page)>) {
+        pages: &mut Vec<(Id, Page)>,
+    ) -> Report {
         let counts = BTreeMap::from_iter(channels.values().map(|it| (it, Cell::new(0))));
         let unreached = |person: &Id| &counts[&channels[person]];
         let former =
@@ -299,12 +331,13 @@ impl Rounds {
             )
         };
         let due = stream::iter(due.iter().filter(|it| unreached(it).get() < UNREACHED_MAX));
-        let (reports, pages): (Vec<_>, _) = due
+        let (reports, updated): (Vec<_>, Vec<_>) = due
             .map(|person| Box::pin(one(person)))
             .buffer_unordered(PATIENTS_AT_ONCE)
             .unzip()
             .await;
-        (reports.into_iter().sum(), pages)
+        pages.extend(updated);
+        reports.into_iter().sum()
     }
 
     fn update<'a>(

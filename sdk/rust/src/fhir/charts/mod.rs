@@ -16,6 +16,7 @@ mod sorting;
 use super::folder::{File, LeftOut};
 use super::read::{Document, Resource};
 pub use identity::{have_common_number, have_different_numbers};
+pub use sorting::COMMON;
 use sorting::Sorting;
 
 /// What belongs to one patient.

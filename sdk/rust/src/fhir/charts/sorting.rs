@@ -9,7 +9,7 @@ use crate::fhir::folder::{File, LeftOut};
 use crate::fhir::read::{Resource, Target};
 
 /// What is nobody's and may lie in several charts.
-const COMMON: [&str; 10] = [
+pub const COMMON: &[&str] = &[
     "Practitioner",
     "PractitionerRole",
     "Organization",

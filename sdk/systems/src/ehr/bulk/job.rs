@@ -6,7 +6,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use bytes::Bytes;
-use carecord_client::clock::now_unix_s;
+use carecord_client::clock::{moment, now_unix_s};
 use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
 use carecord_client::state::{remove_if_present, replace_secret};
@@ -61,12 +61,18 @@ impl Job {
     pub(super) async fn run(
         http: &Http,
         group: Option<&str>,
+        since: Option<i64>,
         file: Option<&Path>,
     ) -> Outcome<(Self, Vec<Value>)> {
         let level =
             group.map_or_else(|| "Patient".to_owned(), |id| format!("Group/{}", encoded(id)));
-        let request = format!("{}/{level}/$export", http.base);
-        let mut saved = file.and_then(Self::load).filter(|it| it.request == request);
+        let query = since.map(|it| format!("?_since={}", encoded(&moment(it)))).unwrap_or_default();
+        let request = format!("{}/{level}/$export{query}", http.base);
+        let mut saved = file.and_then(Self::load);
+        // Many servers run only one export at a time.
+        if let Some(other) = saved.take_if(|it| it.request != request) {
+            other.end(http, file).await?;
+        }
         loop {
             let (job, is_new) = match saved.take() {
                 Some(job) => (job, false),

@@ -12,6 +12,13 @@ async fn redirecting_to(target: String) -> TestServer {
     .await
 }
 
+async fn download(http: &Http, address: &str, needs_token: bool) -> Outcome<String> {
+    let spool = Arc::new(Spool::new(&std::env::temp_dir()).unwrap());
+    let answer = http.download(address, needs_token, &spool).await?;
+    let slots = answer.extensions().get::<Vec<_>>().cloned().unwrap_or_default();
+    Ok(std::io::read_to_string(spool.reader(&slots)).unwrap())
+}
+
 #[tokio::test]
 async fn a_redirect_keeps_the_token_only_within_the_origin() {
     let server = redirecting_to("../there".to_owned()).await;
@@ -34,7 +41,7 @@ async fn a_redirected_file_gets_the_token_only_if_the_same_origin_asks_for_it() 
     ] {
         let server = redirecting_to(target.to_owned()).await;
         let (http, _token) = server.client_with_token(&[]);
-        assert_eq!(http.download("moved", true).await.unwrap().body(), "here");
+        assert_eq!(download(&http, "moved", true).await.unwrap(), "here");
         assert_eq!(server.paths()[1..], *asked);
     }
 }
@@ -60,13 +67,13 @@ async fn a_file_host_gets_the_token_only_if_it_is_allowed() {
     let server = TestServer::start(|_, _| reply(500, &[], "")).await;
     let (host, file) = (store.origin.replace("http://", ""), format!("{}/1", store.origin));
     let (http, _token) = server.client_with_token(&[]);
-    let failure = http.download(&file, true).await.unwrap_err();
+    let failure = download(&http, &file, true).await.unwrap_err();
     assert!(failure.cause().ends_with(&format!("--file-host {host}")), "{failure}");
-    http.download(&file, false).await.unwrap();
+    download(&http, &file, false).await.unwrap();
 
     let (http, _token) = server.client_with_token(&["--file-host", &host]);
-    http.download(&file, false).await.unwrap();
-    http.download(&file, true).await.unwrap();
+    download(&http, &file, false).await.unwrap();
+    download(&http, &file, true).await.unwrap();
     assert!(http.ask(get, &file).await.is_err());
     assert_eq!(store.paths(), ["/1", "/1", "/1 with token"]);
 }

@@ -1,7 +1,7 @@
 //! One exchange with a server: TLS, proxies, redirects, gzip, and the limits on size and time.
 
 use std::path::Path;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -14,10 +14,12 @@ use tokio::time::timeout;
 use url::{Host, Url};
 
 use super::{gzip, is_denial};
+use crate::ehr::spool::Spool;
 use crate::ehr::unusable;
 
 /// The limit applies after decompression.
 const ANSWER_BYTES_MAX: usize = carecord_sdk::fhir::read::FILE_BYTES_MAX;
+const SLOT_BYTES: usize = 1 << 20;
 const REDIRECTS_MAX: usize = 10;
 /// How long a file of an export may take while its bytes keep arriving.
 const DOWNLOAD_TIME_MAX: Duration = Duration::from_secs(2 * 3600);
@@ -114,7 +116,10 @@ impl Transport {
             }
             let Some(next) = self.redirect(request.method(), &url, &answer)? else {
                 let arrival = if has_left { Arrival::OtherOrigin } else { Arrival::SameOrigin };
-                return self.read(answer, arrival).await;
+                return match request.extensions().get::<Arc<Spool>>() {
+                    Some(spool) if answer.status().is_success() => self.spool(answer, spool).await,
+                    _ => self.read(answer, arrival).await,
+                };
             };
             has_left |= next.origin() != first.origin();
             url = next;
@@ -191,6 +196,28 @@ impl Transport {
         *response.status_mut() = answer.status();
         *response.headers_mut() = std::mem::take(answer.headers_mut());
         response.extensions_mut().insert(arrival);
+        Ok(response)
+    }
+
+    /// The response has its slots as an extension, in place of a body.
+    async fn spool(
+        &self,
+        mut answer: reqwest::Response,
+        spool: &Spool,
+    ) -> Result<Response<Bytes>, Fault> {
+        let push = |bytes: &[u8]| spool.push(bytes).map_err(|it| Fault::Unusable(it.to_string()));
+        let (mut slots, mut pending) = (Vec::new(), Vec::new());
+        while let Some(chunk) = self.in_time(answer.chunk()).await? {
+            pending.extend_from_slice(&chunk);
+            if pending.len() >= SLOT_BYTES {
+                slots.push(push(&pending)?);
+                pending.clear();
+            }
+        }
+        slots.push(push(&pending)?);
+        let mut response = Response::new(Bytes::new());
+        *response.status_mut() = answer.status();
+        response.extensions_mut().insert(slots);
         Ok(response)
     }
 

@@ -1,0 +1,65 @@
+use std::collections::BTreeMap;
+
+use carecord_health::ids::Id;
+use serde_json::json;
+
+use super::*;
+use crate::ehr::Known;
+
+#[test]
+fn pieces_end_between_resources_and_count_lines() {
+    let flag = |id: u32| json!({"resourceType": "Flag", "id": id.to_string()});
+    let text = format!("{}\r\n\n{:#}\n{}", flag(1), flag(2), flag(3));
+    let spool = Spool::new(&std::env::temp_dir()).unwrap();
+    let slots = Vec::from_iter(text.as_bytes().chunks(7).map(|it| spool.push(it).unwrap()));
+    let read = pieces(spool.reader(&slots), 1)
+        .map(|(lines, it)| (lines, it.resources().count(), it.fault));
+    assert_eq!(Vec::from_iter(read), [(0, 1, None), (2, 1, None), (6, 1, None)]);
+}
+
+/// A chart whose resources belong to it in different ways.
+fn chart(id: &str) -> [Value; 7] {
+    let to = |kind: &str| json!({"reference": format!("{kind}/{id}")});
+    let number = json!({"system": "urn:carecord:id", "value": id.repeat(32)});
+    let old = format!("old-{id}");
+    [
+        json!({"resourceType": "Patient", "id": id, "identifier": [number]}),
+        json!({"resourceType": "Patient", "id": old, "link": [{"type": "replaced-by", "other": to("Patient")}]}),
+        json!({"resourceType": "Encounter", "id": id, "subject": {"reference": format!("Patient/{old}")}}),
+        json!({"resourceType": "Observation", "id": id, "encounter": to("Encounter"), "specimen": to("Specimen")}),
+        json!({"resourceType": "Specimen", "id": id}),
+        json!({"resourceType": "Flag", "id": id, "subject": {"identifier": number}, "author": {"reference": "Device/absent"}}),
+        json!({"resourceType": "MedicationRequest", "id": id, "subject": to("Patient"), "medicationReference": {"reference": "Medication/m"}}),
+    ]
+}
+
+#[test]
+fn the_smallest_batches_give_the_same_charts_as_one_batch() {
+    let mut export = Export::new("https://ehr.example", &std::env::temp_dir()).unwrap();
+    let others = [
+        json!({"resourceType": "Medication", "id": "m", "manufacturer": {"reference": "Organization/o"}}),
+        json!({"resourceType": "Organization", "id": "o"}),
+        json!({"resourceType": "Condition", "id": "nobodys"}),
+    ];
+    for value in ["1", "2", "3"].into_iter().flat_map(chart).chain(others) {
+        export.add(&value.to_string(), &value).unwrap();
+    }
+    let (people, links) =
+        (["1", "2", "3"].map(|it| Id::new(it.repeat(32)).unwrap()), Links::default());
+    let wanted = people.iter().map(|it| (it, None)).collect();
+    let [(apart, many), (together, one)] = [1, BATCH_BYTES].map(|bytes| {
+        let (mut charts, mut batches) = (BTreeMap::new(), 0);
+        for (people, files) in export.batches(&wanted, &links, bytes).unwrap().map(Result::unwrap) {
+            batches += 1;
+            for person in people {
+                let mut known = Known::default();
+                files.sorted().people(&links).find(person, &mut known, &mut Vec::new());
+                charts.insert(person, known.names);
+            }
+        }
+        (charts, batches)
+    });
+    assert_eq!((many, one), (4, 1));
+    assert_eq!(apart, together);
+    assert_eq!(Vec::from_iter(apart.values().map(BTreeSet::len)), [9; 3]);
+}
