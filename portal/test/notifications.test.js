@@ -119,7 +119,7 @@ test("news from an outage gives one message, also if the provider fails or block
 test("polling finds what others did, once, and leaves the audit log unchanged", async () => {
   const me = await subscriber();
   const polls = [
-    newsOf({ id: me.id, role: "patient", person: me.person }),
+    newsOf({ id: me.id, role: "patient", person: me.person, now: () => Date.now() / 1000 }),
     newsOf({ id: doctor.id, role: "practitioner", purpose: "TREAT", contracts: doctor.contracts }),
   ];
   const news = () => Promise.all(polls.map((it) => it()));

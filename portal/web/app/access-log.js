@@ -4,8 +4,9 @@ import { grouped } from "../../../sdk/javascript/src/health/chart.js";
 import { titleOf } from "./chart.js";
 import { h } from "./dom.js";
 import { isKeyPassing, isUnjustified, stepOf } from "./entry-kinds.js";
-import { actions, empty, onDemand, rows, tag } from "./parts.js";
-import { all, isOffice } from "./sdk.js";
+import { emergencyEntries, fromLatest } from "./log-pages.js";
+import { actions, empty, faint, onDemand, rows, tag } from "./parts.js";
+import { isOffice } from "./sdk.js";
 import { apart, day, isoDay, t } from "./texts.js";
 import { actorName, purposeOf, trailRow } from "./trail.js";
 
@@ -15,21 +16,20 @@ import { actorName, purposeOf, trailRow } from "./trail.js";
 
 const ACCOUNT_ACTS = ["acceptGuardian", "endGuardian", "setRecovery", "vetoRecovery", "recover", "transfer"];
 
-/** The oldest entry first. A long log has many pages, so reading stops when the person leaves this page. @param {Session} me */
-export function accessLog(me) {
-  const address = location.hash;
-  return all((after, limit) =>
-    location.hash === address
-      ? me.contracts.audit.listMine(after, limit)
-      : Promise.reject(new Error("the page was left")),
-  ).then((entries) => entries.sort((a, b) => a.at - b.at));
-}
-
 /** @param {Session} me @param {Listed[]} records @param {number} [atOnce] lines that are shown beside the emergencies */
-export async function whoLooked(me, records, atOnce = 50) {
-  const accesses = (await accessLog(me))
-    .filter((it) => it.actor !== me.id && (isAccess(it) || isUnjustified(it)))
-    .reverse();
+export const whoLooked = (me, records, atOnce = 50) =>
+  fromLatest(me, async (latest, isWhole) => {
+    const entries = isWhole ? latest : [...latest, ...(await emergencyEntries(me))];
+    const once = new Map(entries.map((it) => [`${it.tx} ${it.object}`, it]));
+    const accesses = [...once.values()].filter((it) => it.actor !== me.id && (isAccess(it) || isUnjustified(it)));
+    accesses.sort((a, b) => b.at - a.at);
+    return accesses.length || isWhole
+      ? dayRows(me, accesses, records, atOnce)
+      : faint(t("No activity in this period."));
+  });
+
+/** @param {Session} me @param {Entry[]} accesses @param {Listed[]} records @param {number} atOnce */
+function dayRows(me, accesses, records, atOnce) {
   const groups = grouped(accesses, (it) => `${it.actor} ${isoDay(it.at)}`);
   if (!groups.size)
     return empty(
@@ -43,13 +43,15 @@ export async function whoLooked(me, records, atOnce = 50) {
 }
 
 /** Guardians, recoveries, holds, and a records office's requests and corrections, the newest first. @param {Session} me @param {Listed[]} records */
-export async function accountChanges(me, records) {
-  const [log, titles] = [await accessLog(me), titlesOf(records)];
+export const accountChanges = (me, records) => fromLatest(me, async (log) => changeRows(me, log, titlesOf(records)));
+
+/** @param {Session} me @param {Entry[]} log @param {Map<string, string>} titles */
+function changeRows(me, log, titles) {
   const officers = new Set(log.filter((it) => isOffice(it.onBehalfOf)).map((it) => it.actor));
   const changes = log.filter(
     (it) => stepOf(it) || ACCOUNT_ACTS.includes(it.act) || (officers.has(it.actor) && !isAccess(it)),
   );
-  return rows(changes.reverse(), (it) => trailRow(me, it, titles.get(it.object)), t("No activity in this period."));
+  return rows(changes, (it) => trailRow(me, it, titles.get(it.object)), t("No activity in this period."));
 }
 
 /** @param {Listed[]} records */

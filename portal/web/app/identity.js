@@ -1,16 +1,17 @@
 // Who a patient is, and which hospitals confirm it. Reading that is logged, so it is kept for as long as access lasts.
 
 import { pieces } from "../../../sdk/javascript/src/bytes.js";
+import { grouped, ownerOf } from "../../../sdk/javascript/src/health/chart.js";
 import { contentsOf } from "./health/contents.js";
 import { confirmationsOf, evidenceOf } from "./identity/evidence.js";
 import { identityFrom, leadingSource, UNREAD } from "./identity/summary.js";
 
 /** @import { Health } from "./health/load.js" */
 /** @import { Evidence, Reader } from "./identity/evidence.js" */
-/** @import { PatientConfirmation, Purpose } from "./model.js" */
+/** @import { ListedChart, PatientConfirmation, Purpose } from "./model.js" */
 /** @import { Listed } from "./sdk.js" */
 /** @import { Session } from "./session.js" */
-/** @typedef {{ name: string, record: string, evidence?: Evidence, stamp?: string }} Known an entry of `kept.names` */
+/** @typedef {{ name: string, record: string, evidence?: Evidence, stamp?: string, listed?: string }} Known an entry of `kept.names` */
 
 const PATIENTS_AT_ONCE = 8;
 /** Most patients whose names are read for one view of the list. */
@@ -40,6 +41,41 @@ export const ownEvidence = async (me, records) =>
 /** The identities for a list. Only patients whose identity may have changed are read. @param {Session} me @param {Map<string, Listed[]>} charts readable records by patient */
 export async function identitiesOf(me, charts) {
   const confirmations = await confirmationsOf(me.person, [...charts.keys()]);
+  const current = await upToDate(me, charts, confirmations);
+  return [...charts].map(([patient, records]) => shown(me, patient, current[patient], records.length));
+}
+
+/** The same, without listing the records of a chart that has not changed. @param {Session} me @param {ListedChart[]} charts */
+export async function listedIdentities(me, charts) {
+  const confirmations = await confirmationsOf(
+    me.person,
+    charts.map((it) => it.owner),
+  );
+  const byPatient = grouped(confirmations, (it) => it.patient);
+  const markOf = (/** @type {ListedChart} */ { owner, digest }) =>
+    [digest, ...(byPatient.get(owner) ?? []).map((it) => it.commitment)].join();
+  /** @type {Record<string, Known>} */
+  const kept = me.kept.names ?? {};
+  const changed = charts.filter((it) => it.records > 0 && kept[it.owner]?.listed !== markOf(it));
+  const due = [
+    ...changed.filter((it) => kept[it.owner]),
+    ...changed.filter((it) => !kept[it.owner]).slice(0, NEW_PATIENTS_MAX),
+  ];
+  const records = await me.readableOf(...due.map((it) => it.owner));
+  const current = await upToDate(me, grouped(records, ownerOf), confirmations);
+  for (const chart of due) if (current[chart.owner]) current[chart.owner].listed = markOf(chart);
+  if (due.length) await keep(me, current);
+  return charts.map((it) =>
+    shown(me, it.owner, kept[it.owner]?.listed === markOf(it) ? kept[it.owner] : current[it.owner], it.records),
+  );
+}
+
+/** @param {Session} me @param {string} patient @param {Known | undefined} known @param {number} records */
+const shown = (me, patient, known, records) =>
+  identityFrom(me, patient, known?.evidence ?? { ...UNREAD, isIncomplete: records > 0 });
+
+/** @param {Session} me @param {Map<string, Listed[]>} charts @param {PatientConfirmation[]} confirmations */
+async function upToDate(me, charts, confirmations) {
   const of = (/** @type {string} */ patient) => confirmations.filter((it) => it.patient === patient);
   /** @type {Record<string, Known>} */
   const kept = me.kept.names ?? {};
@@ -57,9 +93,7 @@ export async function identitiesOf(me, charts) {
     await Promise.allSettled(reading);
   }
   if (due.length) await keep(me, current);
-  return [...charts].map(([patient, records]) =>
-    identityFrom(me, patient, current[patient]?.evidence ?? { ...UNREAD, isIncomplete: records.length > 0 }),
-  );
+  return current;
 }
 
 /** Makes the next list read again those whose records could not be opened. @param {Session} me */

@@ -5,7 +5,7 @@ import { button } from "./forms.js";
 import { row, tag } from "./parts.js";
 import { patientLink } from "./patient-label.js";
 import { readPrivate, updatePrivate } from "./private-store.js";
-import { all } from "./sdk.js";
+import { grantsFrom } from "./sdk.js";
 import { go } from "./shell.js";
 import { day, t } from "./texts.js";
 import { step } from "./visits/row.js";
@@ -38,7 +38,7 @@ async function stateOf(me, { status, at, grant }) {
   if (status === "accepted") return isOver ? "ended" : status;
   if (grant.created === at) return "declined";
   if (!grant.revoked) return "returned";
-  const own = await me.person.forPatient(grant.patient, (it) => all(it.contracts.consent.listForMe));
+  const own = await me.person.forPatient(grant.patient, (it) => grantsFrom(it, grant.patient));
   return own.some((it) => it.id === grant.parent) ? "revoked" : "ended";
 }
 

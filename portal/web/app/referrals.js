@@ -90,7 +90,7 @@ export async function referralRows(me) {
     me.now() < grant.until &&
     (status === "offered" || (status === "accepted" && me.now() < at + INBOX_SECONDS));
   const referrals = (await all(me.contracts.consent.listReferrals)).filter(isOpen);
-  const records = referrals.length ? await me.readable() : [];
+  const records = await me.readableOf(...referrals.map((it) => it.grant.patient));
   const rows = referrals.map(async (referral) => {
     const chart = records.filter((it) => it.owner === referral.grant.patient);
     const isOver = !chart.length || chart.some((it) => it.author === me.id && it.created > referral.at);

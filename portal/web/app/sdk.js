@@ -6,6 +6,7 @@ export { element, integer, SEQUENCE } from "../../../sdk/javascript/src/crypto/d
 export { sha256 } from "../../../sdk/javascript/src/crypto/hash.js";
 export { isOffice } from "../../../sdk/javascript/src/custody.js";
 export { jsonIn, list, object, text } from "../../../sdk/javascript/src/formats/json.js";
+export { grantsFrom, PAGE_ENTRIES, readableHere, since } from "../../../sdk/javascript/src/health/listing.js";
 export { CONTENT_BYTES_MAX } from "../../../sdk/javascript/src/health/records.js";
 export * from "../../../sdk/javascript/src/index.js";
 export { Message } from "../../../sdk/javascript/src/wire/protobuf.js";

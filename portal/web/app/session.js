@@ -43,7 +43,7 @@ export async function resume() {
   await Promise.all([
     current && !current.knowsNames() && current.learnNames().catch(unlessRefused),
     // Names that the ledger does not confirm are not kept.
-    current?.hasStaleNames() && current.readable().catch(() => current?.remember({ names: {} })),
+    current?.hasStaleNames() && current.checkNames(),
   ]);
   return current;
 }

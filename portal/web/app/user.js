@@ -11,6 +11,8 @@ import { apart, t } from "./texts.js";
 
 /** How long the names of staff are used before they are asked for again. */
 const DIRECTORY_MS = 60_000;
+/** How many kept names of patients are checked with the ledger before a page is shown. */
+const NAMES_CHECKED_MAX = 25;
 /** Most ids in one question to the portal. */
 const IDS_MAX = 300;
 /** In the private store: what a patient calls their carers and wards, by id. */
@@ -204,18 +206,42 @@ export class Session {
     return records;
   }
 
-  /** The same for one patient. Only their channel is asked, and it has to answer. @param {string} patient */
-  async readableOf(patient) {
-    const records = await this.person.forPatient(patient, (it) => it.records.forMe(this.purpose));
-    await this.#forgetAllBut(records, patient);
-    return records.filter((it) => it.owner === patient);
+  /** The same for some patients. Only their channels are asked, and they have to answer. @param {string[]} patients */
+  async readableOf(...patients) {
+    const records = await this.person.records.ofPatients(patients, this.purpose);
+    await this.#forgetAllBut(records, new Set(patients));
+    return records;
   }
 
-  /** @param {Listed[]} records @param {string} [patient] the only one whose titles and name may be forgotten */
-  async #forgetAllBut(records, patient) {
+  /** Forgets the titles and names of all other patients. @param {string[]} patients */
+  forgetOthers(patients) {
+    const current = new Set(patients);
+    return this.#forgetUnless((owner) => current.has(owner));
+  }
+
+  /** Forgets the names whose records the ledger does not confirm as readable. Many names are checked in turns. */
+  async checkNames() {
+    const due = Object.entries(this.kept.names ?? {}).slice(0, NAMES_CHECKED_MAX);
+    const asked = due.map(([patient, { record }]) =>
+      this.person.forPatient(patient, (it) => it.contracts.records.get(record, this.purpose)),
+    );
+    const answers = await Promise.allSettled(asked);
+    const checked = new Map(due.map(([patient], at) => [patient, answers[at].status === "fulfilled"]));
+    await this.#forgetUnless((owner) => checked.get(owner) ?? true);
+    const names = Object.entries(this.kept.names ?? {});
+    names.sort(([a], [b]) => Number(checked.has(a)) - Number(checked.has(b)));
+    await this.remember({ names: Object.fromEntries(names) });
+    this.#listed = performance.now();
+  }
+
+  /** @param {Listed[]} records @param {Set<string>} [patients] the only ones whose titles and names may be forgotten */
+  #forgetAllBut(records, patients) {
     const ids = new Set(records.map((it) => it.id));
-    const stays = (/** @type {string} */ owner, /** @type {string} */ id) =>
-      ids.has(id) || (patient && owner !== patient);
+    return this.#forgetUnless((owner, id) => ids.has(id) || patients?.has(owner) === false);
+  }
+
+  /** @param {(owner: string, record: string) => boolean} stays */
+  async #forgetUnless(stays) {
     for (const [key, { id, owner }] of this.#cards) if (owner !== this.id && !stays(owner, id)) this.#cards.delete(key);
     const known = Object.entries(this.kept.names ?? {});
     const names = known.filter(([owner, { record }]) => stays(owner, record));

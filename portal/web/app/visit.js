@@ -2,7 +2,7 @@
 
 import { unlessOlderPeer } from "../../../sdk/javascript/src/health/refusals.js";
 import { contractsFor } from "./acting.js";
-import { all } from "./sdk.js";
+import { all, since } from "./sdk.js";
 import { go } from "./shell.js";
 import { locationText } from "./visits/locations.js";
 import { MODES, said } from "./words.js";
@@ -20,16 +20,21 @@ const [EARLY_SECONDS, GRACE_SECONDS] = [30 * 60, 30 * 60];
 const SHARING_SECONDS = 60;
 /** The pause between two checks for changes. It grows with the list, which each check reads in full. */
 const [POLL_MS, POLL_MS_PER_VISIT] = [2000, 50];
+/** A visit can be booked 366 days ahead, so older bookings have been over for a month. */
+const RECENT_SECONDS = 400 * 86_400;
 
-/** The earliest first. @param {Session} me @returns {Promise<Visit[]>} */
-export async function scheduleOf(me, whose = me.id) {
-  const listed = await all(contractsFor(me, whose).appointments.listVisits);
+/** @param {Session} me */
+const recently = (me) => me.now() - RECENT_SECONDS;
+
+/** Those that were booked since `from`, the earliest first. @param {Session} me @returns {Promise<Visit[]>} */
+export async function scheduleOf(me, whose = me.id, from = recently(me)) {
+  const listed = await all(since(from, contractsFor(me, whose).appointments.listVisits));
   return listed.map(({ visit, ...place }) => ({ ...visit, ...place })).sort((a, b) => a.start - b.start);
 }
 
 /** The same, with their payments. @param {Session} me @returns {Promise<Visit[]>} */
-export async function visitsOf(me, whose = me.id) {
-  const visits = await scheduleOf(me, whose);
+export async function visitsOf(me, whose = me.id, from = recently(me)) {
+  const visits = await scheduleOf(me, whose, from);
   const channels = visits.some((it) => it.channel) ? await all(me.contracts.channels.listMine) : [];
   const payments = new Map(channels.map((it) => [it.id, it]));
   return visits.map((visit) => ({ ...visit, payment: payments.get(visit.channel ?? "") }));
@@ -63,12 +68,12 @@ export const timingOf = (me, { start, end, arrived, made }) => ({
 });
 
 /** Refreshes the page when the visits change, unless that would discard the user's input. @param {Session} me @param {Element} shown @param {Visit[]} visits */
-export function watch(me, shown, visits, whose = me.id) {
+export function watch(me, shown, visits, whose = me.id, from = recently(me)) {
   const stateOf = (/** @type {Visit[]} */ some) => JSON.stringify(some.map((it) => [it, timingOf(me, it)]));
   const [state, pause] = [stateOf(visits), POLL_MS + POLL_MS_PER_VISIT * visits.length];
   const poll = async () => {
     if (!shown.isConnected) return;
-    const latest = document.hidden ? state : await visitsOf(me, whose).then(stateOf, () => state);
+    const latest = document.hidden ? state : await visitsOf(me, whose, from).then(stateOf, () => state);
     const isBusy = document.querySelector("main details[open] form, [aria-disabled], [aria-busy=true]");
     if (shown.isConnected && !isBusy && latest !== state) go();
     else setTimeout(poll, pause);

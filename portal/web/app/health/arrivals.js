@@ -44,8 +44,8 @@ const candidatesIn = (me, readable) =>
 /** @param {Session} me */
 export const retryArrivals = (me) => failed.delete(me);
 
-/** Opens what is new, and returns each patient's unseen results. @param {Session} me @param {Listed[]} readable */
-export async function arrivalsOf(me, readable) {
+/** Opens what is new, and returns each patient's unseen results. @param {Session} me @param {Listed[]} readable @param {boolean} isWhole whether those are the records of all patients */
+export async function arrivalsOf(me, readable, isWhole) {
   /** @type {State} */
   const state = { ...(await readPrivate(me, NAME)), ...unsaved.get(me) };
   const closed = failed.get(me) ?? new Set();
@@ -59,7 +59,7 @@ export async function arrivalsOf(me, readable) {
       unsaved.set(me, { ...unsaved.get(me), ...checked });
     }
   for (const record of due.filter(isDue)) closed.add(record.commitment);
-  if (unsaved.has(me)) await save(me, readable).catch(() => {});
+  if (unsaved.has(me) || isWhole) await save(me, readable, isWhole).catch(() => {});
   const unseen = readable.filter((it) => it.status === "active" && state[keyOf(it)]?.[2]?.length);
   const patients = [...grouped(unseen, (it) => it.owner)].map(([patient, records]) => ({
     patient,
@@ -70,20 +70,21 @@ export async function arrivalsOf(me, readable) {
   return {
     patients: patients.sort((a, b) => byRank(a.results[0], b.results[0])),
     unchecked: candidates.filter(isDue).length,
+    waiting: [...unseen, ...candidates.filter((it) => isDue(it) || unsaved.has(me))].map((it) => it.owner),
   };
 }
 
 /** @param {Arrival} a @param {Arrival} b */
 const byRank = (a, b) => b.rank - a.rank || b.date.localeCompare(a.date);
 
-/** Unseen results are kept for as long as their record is readable. @param {Session} me @param {Listed[]} readable */
-async function save(me, readable) {
+/** Unseen results are kept for as long as their record is readable. @param {Session} me @param {Listed[]} readable @param {boolean} isWhole */
+async function save(me, readable, isWhole) {
   const [current, listed] = [candidatesIn(me, readable), readable].map((it) => new Set(it.map(keyOf)));
   const changes = unsaved.get(me);
   await updatePrivate(me, NAME, (/** @type {State | undefined} */ old) =>
     Object.fromEntries(
-      Object.entries({ ...old, ...changes }).filter(([key, [, , unseen]]) =>
-        (unseen?.length ? listed : current).has(key),
+      Object.entries({ ...old, ...changes }).filter(
+        ([key, [, , unseen]]) => !isWhole || (unseen?.length ? listed : current).has(key),
       ),
     ),
   );

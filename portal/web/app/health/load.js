@@ -1,7 +1,7 @@
 // Builds a patient's chart in the browser from all the records that the caller may open.
 
 import { chartOf, isDocument, learnNames, PROFILE, sorted, titleOf } from "../chart.js";
-import { all, CONTENT_BYTES_MAX } from "../sdk.js";
+import { all, CONTENT_BYTES_MAX, readableHere } from "../sdk.js";
 import { readCache, versionOf, writeCache } from "./cache.js";
 import { contentsOf } from "./contents.js";
 import { dropSnapshot, isSettled, readSnapshot, snapshotOr } from "./snapshot.js";
@@ -125,11 +125,7 @@ async function loadOthers(me, patient, purpose) {
   // Emergency keys open contents only, so those records have no titles.
   const records =
     purpose === "ETREAT"
-      ? sorted(
-          (await me.person.forPatient(patient, (it) => all(it.contracts.records.listForMe, purpose))).filter(
-            (it) => it.owner === patient,
-          ),
-        )
+      ? sorted(await me.person.forPatient(patient, (it) => readableHere(it, [patient], purpose)))
       : await chartOf(me, patient);
   return { records, contents: await contentsOf(me, withinLimits(records, purpose), purpose) };
 }

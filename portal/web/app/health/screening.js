@@ -22,7 +22,7 @@ export const screeningOf = async (me, patient) =>
     withheld: false,
   };
 
-/** The patients whose new records are withheld from a clinician. Each takes a query, so a long list is checked in turns. @param {Session} me @param {Listed[]} readable */
+/** The patients whose new records are withheld from a clinician. Each takes a query, so a long list is checked in turns. @param {Session} me @param {{ owner: string }[]} readable */
 export async function withholding(me, readable) {
   const [known, patients] = [answers.get(me) ?? new Map(), new Set(readable.map((it) => it.owner))];
   answers.set(me, known);

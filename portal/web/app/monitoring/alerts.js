@@ -13,10 +13,12 @@ import { alertReading } from "./view.js";
 
 const rank = (/** @type {OpenAlert} */ { alert }) => ["critical", "warning", "notice"].indexOf(alert.severity);
 
-/** The most severe first. @param {Session} me @param {() => Promise<Listed[]>} readable */
+/** The most severe first. @param {Session} me @param {(patient: string) => Promise<Listed[]>} readable */
 export async function alertRows(me, readable) {
   const open = await all(me.contracts.telemetry.listOpenAlerts);
-  return open.sort((a, b) => rank(a) - rank(b) || a.alert.at - b.alert.at).map((it) => alertRow(me, it, readable()));
+  return open
+    .sort((a, b) => rank(a) - rank(b) || a.alert.at - b.alert.at)
+    .map((it) => alertRow(me, it, readable(it.patient)));
 }
 
 /** @param {Session} me @param {OpenAlert} open @param {Promise<Listed[]>} records */

@@ -1,17 +1,19 @@
 // Whether something new has arrived. It only lists: no record is opened, and nothing is written to the audit log.
 
+import { allCharts } from "../charts.js";
 import { stepOf } from "../entry-kinds.js";
-import { all } from "../sdk.js";
+import { all, since } from "../sdk.js";
 
 /** @import { Session } from "../session.js" */
 
 const ACTS = ["add", "addVersion", "request", "breakGlass", "startRecovery"];
-const PAGE_ENTRIES = 100;
+/** An entry is dated by its signer's clock, which may be behind. */
+const BACKDATED_SECONDS = 3600;
 
 /** Returns a function that tells whether there is news since its last call. Its first call finds none. @param {Session} me */
 export function newsOf(me) {
   const list =
-    me.role === "patient" ? patientEvents(me) : () => (me.role === "auditor" ? auditorEvents : clinicianEvents)(me);
+    me.role === "patient" ? patientEvents(me) : me.role === "auditor" ? () => auditorEvents(me) : clinicianEvents(me);
   /** @type {Set<string> | undefined} */
   let seen;
   return async () => {
@@ -23,37 +25,32 @@ export function newsOf(me) {
   };
 }
 
-/** Later calls read from the last two pages of the audit log, because an entry can be dated a little in the past. @param {Session} me */
+/** Reads the audit log from a little before the last call. @param {Session} me */
 function patientEvents(me) {
-  let from = "";
+  let checked = me.now();
   return async () => {
-    /** @type {[string[], string[]]} */
-    const [events, starts] = [[], []];
-    let after = from;
-    do {
-      starts.push(after);
-      const { items, next } = await me.person.forPatient(me.id, (it) =>
-        it.contracts.audit.listMine(after, PAGE_ENTRIES),
-      );
-      const news = items.filter(
-        (it) => ACTS.includes(stepOf(it) ?? it.act) && it.actor !== me.id && it.decision === "permit",
-      );
-      events.push(...news.map((it) => it.tx));
-      after = next;
-    } while (after);
-    from = starts.at(-2) ?? from;
-    return events;
+    const [from, now] = [checked - BACKDATED_SECONDS, me.now()];
+    const entries = await me.person.forPatient(me.id, (it) => all(since(from, it.contracts.audit.listMine)));
+    checked = now;
+    return entries
+      .filter((it) => ACTS.includes(stepOf(it) ?? it.act) && it.actor !== me.id && it.decision === "permit")
+      .map((it) => it.tx);
   };
 }
 
 /** @param {Session} me */
-async function clinicianEvents(me) {
-  const { records, consent } = me.contracts;
-  const [readable, referrals] = await Promise.all([all(records.listForMe, me.purpose), all(consent.listReferrals)]);
-  return [
-    ...readable.filter((it) => it.author !== me.id).map((it) => `${it.id}/${it.version}`),
-    ...referrals.filter((it) => it.to === me.id && it.status === "offered").map((it) => it.grant.id),
-  ];
+function clinicianEvents(me) {
+  /** @type {Map<string, number>} */
+  const versions = new Map();
+  return async () => {
+    const [charts, referrals] = await Promise.all([allCharts(me), all(me.contracts.consent.listReferrals)]);
+    const grown = charts.filter((it) => it.versionsByOthers > (versions.get(it.owner) ?? 0));
+    for (const it of charts) versions.set(it.owner, it.versionsByOthers);
+    return [
+      ...grown.map((it) => it.digest),
+      ...referrals.filter((it) => it.to === me.id && it.status === "offered").map((it) => it.grant.id),
+    ];
+  };
 }
 
 /** @param {Session} me */

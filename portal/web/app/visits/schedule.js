@@ -18,10 +18,10 @@ import { step, visitRow } from "./row.js";
 /** @import { Session } from "../session.js" */
 /** @import { Visit } from "../visit.js" */
 
-/** Records are opened only for a current visit. @param {Session} me @param {Visit} visit @param {() => Promise<Listed[]>} readable @param {Child} [more] */
+/** Records are opened only for a current visit. @param {Session} me @param {Visit} visit @param {(patient: string) => Promise<Listed[]>} readable @param {Child} [more] */
 export function scheduleRow(me, visit, readable, more) {
   const about = async () => {
-    const records = await readable();
+    const records = await readable(visit.patient);
     const label = await patientLabel(me, visit.patient, records);
     const reason = await reasonLine(me, visit, records).catch(() =>
       callout("warn", t("The reason could not be opened. Try again later.")),
@@ -37,12 +37,13 @@ export function scheduleRow(me, visit, readable, more) {
   );
 }
 
-/** Lists the readable records once, when they are first needed. @param {Session} me */
+/** Lists a patient's readable records once, when they are first needed. @param {Session} me */
 export function readableOnce(me) {
-  /** @type {Promise<Listed[]> | undefined} */
-  let records;
-  return () => {
-    records ??= me.readable();
+  /** @type {Map<string, Promise<Listed[]>>} */
+  const listed = new Map();
+  return (/** @type {string} */ patient) => {
+    const records = listed.get(patient) ?? me.readableOf(patient);
+    listed.set(patient, records);
     return records;
   };
 }

@@ -12,6 +12,7 @@ import { all } from "./contracts.js";
 import { deliver, deliverAside } from "./delivery.js";
 import { reclaimKeys, reclaimLinked, withEmergencyShares } from "./emergency.js";
 import { access, accessToShare, handOut, permitted } from "./keepers.js";
+import { readableHere } from "./listing.js";
 import { ABSENT, STATE, unlessAbsent } from "./refusals.js";
 import { storeRecord } from "./storing.js";
 
@@ -59,6 +60,17 @@ export class Records {
    */
   forMe = async (purpose) => {
     const records = await all(this.#me.contracts.records.listForMe, purpose);
+    await deliverAside(this.#me, records, purpose);
+    return records;
+  };
+
+  /** The same for some patients only. Their channels have to answer. @param {string[]} patients @param {Purpose} purpose */
+  ofPatients = async (patients, purpose) => {
+    const here = (/** @type {Caller} */ me, /** @type {string[]} */ some) => readableHere(me, some, purpose);
+    const records =
+      patients.length === 1
+        ? await this.#me.forPatient(patients[0], (me) => here(me, patients))
+        : (await this.#me.perChannel(patients, (id) => id, here)).flat();
     await deliverAside(this.#me, records, purpose);
     return records;
   };

@@ -1,6 +1,7 @@
 // Home channels that did not answer a question which was put to several.
 
 import { CarecordError } from "../error.js";
+import { unlessOlderPeer } from "../health/refusals.js";
 
 /** @import { Gateway } from "../gateway.js" */
 /** @import { Home } from "../health/model.js" */
@@ -17,7 +18,8 @@ export async function unlessMissing(gateway, home, missing, ask) {
   try {
     return await ask(Object.assign(gateway.on(home), { patienceMs: Math.min(gateway.patienceMs, RETRY_MS) }));
   } catch (error) {
-    if (!(error instanceof CarecordError)) throw error;
+    // An older peer has answered, and the caller may have another way to ask it.
+    if (!(error instanceof CarecordError) || !(await unlessOlderPeer(error).catch(() => error))) throw error;
     missing.push({ channel: home.channel, hospital: home.hospital, cause: error.message });
     return undefined;
   }

@@ -96,6 +96,13 @@ pub(super) const CHECKS: &[Check] = &[
         work: |it| Box::pin(script(it, "many")),
     },
     Check {
+        name: "old-ledger-pages",
+        group: "portal",
+        goal: "A patient with 100,000 audit entries and a doctor with 5,000 patients open their first pages in at most twice \
+               the time of those with a tenth",
+        work: |it| Box::pin(script(it, "old-ledger")),
+    },
+    Check {
         name: "portal-load",
         group: "portal",
         goal: "200 people sign up and read at once with no error, a p95 under 1 s and bounded memory. Of 2,000 at once, each is \

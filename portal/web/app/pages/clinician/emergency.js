@@ -7,7 +7,7 @@ import { recordAddress } from "../../health/entry.js";
 import { healthOf } from "../../health/load.js";
 import { section, topicLinks } from "../../health/sections.js";
 import { actions, buttonLink, callout, card, download, faint, link, row, rows } from "../../parts.js";
-import { all } from "../../sdk.js";
+import { grantsFrom } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { moment, t } from "../../texts.js";
 import { Mistake } from "../../trouble.js";
@@ -27,7 +27,7 @@ const REASONS = [
 /** @param {Session} me @param {string} patient */
 export async function page(me, patient, topic = "") {
   const [grants] = await Promise.all([
-    me.person.forPatient(patient, (it) => all(it.contracts.consent.listForMe)),
+    me.person.forPatient(patient, (it) => grantsFrom(it, patient)),
     me.contracts.identity.get(patient),
   ]);
   const own = grants.filter(

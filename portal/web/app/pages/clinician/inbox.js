@@ -2,8 +2,7 @@
 
 import { filled, h } from "../../dom.js";
 import { button } from "../../forms.js";
-import { arrivalsOf, markArrivalsSeen, retryArrivals } from "../../health/arrivals.js";
-import { withholding } from "../../health/screening.js";
+import { markArrivalsSeen, retryArrivals } from "../../health/arrivals.js";
 import { unreadRows } from "../../messages/inbox.js";
 import { unseenRecords } from "../../messages/unread.js";
 import { alertRows } from "../../monitoring/alerts.js";
@@ -18,20 +17,20 @@ import { moment, t, writtenDay } from "../../texts.js";
 import { isUpcoming, scheduleOf } from "../../visit.js";
 import { openRequests, requestRows } from "../../visits/requests.js";
 import { step, VISITS_AT_ONCE } from "../../visits/row.js";
-import { readableOnce, scheduleRow } from "../../visits/schedule.js";
+import { scheduleRow } from "../../visits/schedule.js";
+import { inboxRound } from "./inbox-round.js";
 
 /** @import { Child } from "../../dom.js" */
 /** @import { IconName } from "../../icons.js" */
-/** @import { Listed } from "../../sdk.js" */
 /** @import { Session } from "../../session.js" */
 /** @import { Visit } from "../../visit.js" */
-/** @typedef {() => Promise<Listed[]>} Readable */
+/** @import { Round } from "./inbox-round.js" */
 /**
  * @typedef {object} Part
  * @property {IconName} icon
  * @property {string} title
- * @property {(me: Session, readable: Readable) => Promise<unknown>} state changes when the part does. Asking again logs no access
- * @property {(me: Session, readable: Readable) => Promise<Child>} content
+ * @property {(me: Session, round: Round) => Promise<unknown>} state changes when the part does. Asking again logs no access
+ * @property {(me: Session, round: Round) => Promise<Child>} content
  */
 
 /** The end of each booking that was marked as seen, by visit id. */
@@ -39,26 +38,23 @@ const SEEN = "seen-bookings";
 const REFRESH_MS = 30_000;
 const RESULTS_SHOWN = 5;
 
-/** The results of each round of checks. @type {WeakMap<Readable, Promise<[Awaited<ReturnType<typeof arrivalsOf>>, string[]]>>} */
-const arrivals = new WeakMap();
-
 /** @param {Promise<HTMLLIElement[]>} loading @param {string} none */
 const listed = async (loading, none) => rows(await loading, (it) => it, none);
 
 /** @type {Part[]} */
 const PARTS = [
-  { icon: "flask", title: t("New results"), state: arrivalsOnce, content: newResults },
+  { icon: "flask", title: t("New results"), state: (_, round) => round.results, content: newResults },
   {
     icon: "pulse",
     title: t("Monitoring alerts"),
     state: (me) => all(me.contracts.telemetry.listOpenAlerts),
-    content: (me, readable) => listed(alertRows(me, readable), t("No open alerts.")),
+    content: (me, { readable }) => listed(alertRows(me, readable), t("No open alerts.")),
   },
   {
     icon: "message",
     title: t("Unread messages"),
-    state: async (me, readable) => (await unseenRecords(me, await readable())).map((it) => it.id),
-    content: async (me, readable) => listed(unreadRows(me, await readable()), t("No unread messages.")),
+    state: async (me, { records }) => (await unseenRecords(me, await records)).map((it) => it.id),
+    content: async (me, { records }) => listed(unreadRows(me, await records), t("No unread messages.")),
   },
   {
     icon: "people",
@@ -83,16 +79,17 @@ const PARTS = [
 
 /** @param {Session} me */
 export function page(me) {
-  const readable = readableOnce(me);
-  const parts = PARTS.map((it) => livePart(me, it, readable));
+  const round = inboxRound(me);
+  const parts = PARTS.map((it) => livePart(me, it, round));
   const checked = () => t("Last checked: {moment}", { moment: moment(me.now()) });
   const status = faint(checked());
   const refresh = async () => {
     if (!status.isConnected) return;
-    const latest = readableOnce(me);
     const failure = () => tag(t("The inbox could not be updated. It may be out of date."), "warn");
-    if (!document.hidden)
+    if (!document.hidden) {
+      const latest = inboxRound(me);
       filled(status, await Promise.all(parts.map((it) => it.update(latest))).then(checked, failure));
+    }
     setTimeout(refresh, REFRESH_MS);
   };
   setTimeout(refresh, REFRESH_MS);
@@ -106,43 +103,34 @@ export function page(me) {
   };
 }
 
-/** A part is drawn again only if it has changed, and not while somebody works in it. @param {Session} me @param {Part} part @param {Readable} first */
+/** A part is drawn again only if it has changed, and not while somebody works in it. @param {Session} me @param {Part} part @param {Round} first */
 function livePart(me, part, first) {
-  const stateOf = async (/** @type {Readable} */ readable) => JSON.stringify(await part.state(me, readable));
+  const stateOf = async (/** @type {Round} */ round) => JSON.stringify(await part.state(me, round));
   const loading = part.content(me, first);
   const place = deferred(loading);
   let known = Promise.all([stateOf(first), loading]).then(
     ([state]) => state,
     () => "",
   );
-  const update = async (/** @type {Readable} */ readable) => {
-    const state = await stateOf(readable);
+  const update = async (/** @type {Round} */ round) => {
+    const state = await stateOf(round);
     if (state === (await known) || place.querySelector("details[open] form, [aria-disabled]")) return;
-    filled(place, await part.content(me, readable));
+    filled(place, await part.content(me, round));
     known = Promise.resolve(state);
   };
   return { shown: panel(part, place), update };
 }
 
-/** @param {Session} me @param {Readable} readable */
-function arrivalsOnce(me, readable) {
-  const found =
-    arrivals.get(readable) ??
-    readable().then((records) => Promise.all([arrivalsOf(me, records), withholding(me, records)]));
-  arrivals.set(readable, found);
-  return found;
-}
-
-/** Patients with a critical result come first. @param {Session} me @param {Readable} readable */
-async function newResults(me, readable) {
-  const [{ patients, unchecked }, waiting] = await arrivalsOnce(me, readable);
+/** Patients with a critical result come first. @param {Session} me @param {Round} round */
+async function newResults(me, round) {
+  const [{ patients, unchecked }, waiting] = await round.results;
   const patientRow = (/** @type {typeof patients[0]} */ { patient, records, results, more }) => {
     const shown = results.filter((it, at) => at < RESULTS_SHOWN || it.rank > 1);
     const count = more + results.length - shown.length;
     return h(
       "li",
       { class: "entry" },
-      deferred(patientLabel(me, patient, readable())),
+      deferred(patientLabel(me, patient, round.records)),
       shown.map(resultLine),
       count > 0 && h("small", {}, t("{count} more", { count })),
       actions(
@@ -159,7 +147,7 @@ async function newResults(me, readable) {
       callout(
         "warn",
         t("New records wait for these patients' screening, and may include results. Ask them to open the portal."),
-        waiting.map((it) => deferred(patientLabel(me, it, readable()))),
+        waiting.map((it) => deferred(patientLabel(me, it, round.readable(it)))),
       ),
   ];
 }
@@ -175,8 +163,8 @@ const resultLine = ({ name, value, date, flag, rank }) =>
     h("small", {}, writtenDay(date)),
   );
 
-/** Includes matches that wait for the clinician's answer. @param {Session} me @param {Readable} readable */
-async function newBookings(me, readable) {
+/** Includes matches that wait for the clinician's answer. @param {Session} me @param {Round} round */
+async function newBookings(me, { readable }) {
   const [visits, seen] = await Promise.all([scheduleOf(me), readPrivate(me, SEEN)]);
   const isNew = (/** @type {Visit} */ { id, status, end }) =>
     end > me.now() && (status === "offered" || (status === "confirmed" && !seen?.[id]));

@@ -1,5 +1,6 @@
 // A clinician's patients, with one search box for names, dates of birth, record numbers and cards.
 
+import { allCharts, firstCharts } from "../../charts.js";
 import { filled, h } from "../../dom.js";
 import { button, field, form } from "../../forms.js";
 import {
@@ -13,88 +14,85 @@ import {
 import { patientFrom } from "../../identity/patient-field.js";
 import { scanButton } from "../../identity/scanner.js";
 import { birthDay, detailFacts, statusTag } from "../../identity/summary.js";
-import { forgetIncomplete, identitiesOf } from "../../identity.js";
+import { forgetIncomplete, listedIdentities } from "../../identity.js";
 import { actions, buttonLink, callout, deferred, empty, faint, link, panel, rows, tag } from "../../parts.js";
-import { all } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { day, t } from "../../texts.js";
 import { withdrawingById } from "../../withdrawing.js";
 
 /** @import { Identity } from "../../identity/summary.js" */
-/** @import { Grant } from "../../model.js" */
-/** @import { Listed } from "../../sdk.js" */
+/** @import { Grant, ListedChart } from "../../model.js" */
 /** @import { Session } from "../../session.js" */
 /** @typedef {Identity & { grants: Grant[], hasNamesake: boolean }} Patient */
 
 /** The search box does not wait for the list: in an emergency, a card must work at once. @param {Session} me */
 export function page(me) {
-  const loading = patientsOf(me);
-  const [found, list] = [h("div", { class: "stack", "aria-live": "polite" }), h("div", { class: "stack" })];
-  const count = h("span", { class: "faint", role: "status" });
-  /** @type {Patient[]} */
-  let patients = [];
+  const [found, list] = [h("div", { class: "stack", "aria-live": "polite" }), patientList(me)];
   let query = "";
-  const filter = () => {
-    const fits = matcher(query, [navigator.language, document.documentElement.lang]);
-    const shown = patients.filter((it) => it.id === accountIn(query) || fits(it));
-    filled(count, t("{count} of {total}", { count: shown.length, total: patients.length }));
-    return filled(list, ...listOf(shown, patients));
-  };
   const onInput = (/** @type {string} */ text) => {
     query = text;
     filled(found);
-    filter();
+    list.filter(text);
   };
   const lookUp = async (/** @type {string} */ text) => {
     const id = await patientFrom(me, text);
     // The answer to an earlier search could be taken for this patient's.
-    if (text === query)
-      filled(
-        found,
-        foundCard(
-          id,
-          patients.find((it) => it.id === id),
-        ),
-      );
+    const show = () => text === query && filled(found, foundCard(id, list.find(id)));
+    show();
+    if (!list.find(id)) list.loaded().then(() => list.find(id) && show());
   };
-  const listed = loading.then((loaded) => {
-    patients = loaded;
-    return [incomplete(me, loaded), filter()];
-  });
   return {
     title: t("Patients"),
     wide: true,
-    content: [
-      searchBox(onInput, lookUp, found),
-      found,
-      panel({ icon: "people", title: t("Your patients"), more: count }, deferred(listed)),
-      withdrawingById(me),
-    ],
+    content: [searchBox(onInput, lookUp, found), found, list.shown, withdrawingById(me)],
   };
 }
 
-/** @param {Session} me @returns {Promise<Patient[]>} */
-async function patientsOf(me) {
-  const [grants, records] = await Promise.all([all(me.contracts.consent.listForMe), me.readable()]);
-  // Everybody who lets the hospital's EHR write has a grant to its clinicians, and is not therefore this one's patient.
-  const permits = grants.filter(
-    (it) =>
-      it.effect === "permit" &&
-      !it.revoked &&
-      me.now() < it.until &&
-      ("subject" in it.grantee || it.verbs.includes("read")),
-  );
-  /** @type {Map<string, Listed[]>} */
-  const charts = new Map([...permits.map((it) => it.patient), ...records.map((it) => it.owner)].map((id) => [id, []]));
-  for (const record of records) charts.get(record.owner)?.push(record);
-  const identities = await identitiesOf(me, charts);
+/** It starts with one screen of patients. A search loads the others, and shows no result until it has them. @param {Session} me */
+function patientList(me) {
+  const [list, count] = [h("div", { class: "stack" }), h("span", { class: "faint", role: "status" })];
+  /** @type {Patient[]} */
+  let patients = [];
+  let [query, hasMore] = ["", false];
+  const draw = () => {
+    const fits = matcher(query, [navigator.language, document.documentElement.lang]);
+    const shown = patients.filter((it) => it.id === accountIn(query) || fits(it));
+    const partial = t("These are some of your patients. Others may have the same name. A search covers all of them.");
+    filled(count, !hasMore && t("{count} of {total}", { count: shown.length, total: patients.length }));
+    const notice = hasMore && callout("warn", partial, actions(button(t("Show all"), async () => loadAll())));
+    return filled(list, notice, incomplete(me, patients), ...listOf(shown, patients));
+  };
+  const load = async (/** @type {{ charts: ListedChart[], hasMore: boolean }} */ listed) => {
+    if (!listed.hasMore) await me.forgetOthers(listed.charts.filter((it) => it.records).map((it) => it.owner));
+    patients = await patientsOf(me, listed.charts);
+    hasMore = listed.hasMore;
+    filter(query);
+    return list;
+  };
+  const loadAll = () => {
+    hasMore = false;
+    loading = allCharts(me).then((charts) => load({ charts, hasMore: false }));
+    filled(place, deferred(loading));
+  };
+  const filter = (/** @type {string} */ text) => {
+    query = text;
+    if (query && hasMore) loadAll();
+    else draw();
+  };
+  let loading = firstCharts(me).then(load);
+  const place = h("div", {}, deferred(loading));
+  // The first load can start the second.
+  const loaded = () => loading.then(() => loading).catch(() => {});
+  const find = (/** @type {string} */ id) => patients.find((it) => it.id === id);
+  return { filter, find, loaded, shown: panel({ icon: "people", title: t("Your patients"), more: count }, place) };
+}
+
+/** @param {Session} me @param {ListedChart[]} charts @returns {Promise<Patient[]>} */
+async function patientsOf(me, charts) {
+  const identities = await listedIdentities(me, charts);
   const namesakes = namesakesIn(identities.filter((it) => it.names.length));
   return identities
-    .map((it) => ({
-      ...it,
-      hasNamesake: namesakes.has(it),
-      grants: permits.filter(({ patient }) => patient === it.id),
-    }))
+    .map((it, at) => ({ ...it, hasNamesake: namesakes.has(it), grants: charts[at].grants }))
     .sort((a, b) => a.name.localeCompare(b.name));
 }
 

@@ -14,7 +14,8 @@ import { readableOnce, scheduleRow } from "../../visits/schedule.js";
 /** @param {Session} me @param {string} [part] */
 export async function page(me, part) {
   if (part === "times") return timesPage(me);
-  const [visits, readable] = [await visitsOf(me), readableOnce(me)];
+  const from = part === "all" ? 0 : undefined;
+  const [visits, readable] = [await visitsOf(me, me.id, from), readableOnce(me)];
   const list = (/** @type {Visit[]} */ some) => rows(some, (it) => scheduleRow(me, it, readable), "", VISITS_AT_ONCE);
   const [current, earlier] = [visits.filter((it) => isCurrent(me, it)), visits.filter((it) => !isCurrent(me, it))];
   const none = empty(
@@ -27,9 +28,10 @@ export async function page(me, part) {
     title: t("Visits"),
     content: [
       actions(buttonLink("#/visits/times", t("Manage available times"), { main: true })),
-      watch(me, card(t("Your schedule"), current.length ? list(current) : none), visits),
+      watch(me, card(t("Your schedule"), current.length ? list(current) : none), visits, me.id, from),
       card(t("Visit requests"), deferred(requests)),
       earlier.length > 0 && card(t("Past and cancelled bookings"), list(earlier.reverse())),
+      part !== "all" && actions(buttonLink("#/visits/all", t("Include bookings of earlier years"))),
     ],
   };
 }

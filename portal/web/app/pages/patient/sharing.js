@@ -1,12 +1,12 @@
 // Who may read: each permission as one sentence, and a new one with what it would open.
 
 import { isBlockOn } from "../../../../../sdk/javascript/src/health/consent.js";
-import { accessLog } from "../../access-log.js";
 import { chartOf, isDocument } from "../../chart.js";
 import { circlesOf } from "../../circles.js";
 import { filled, h } from "../../dom.js";
 import { box, button, choice, form, typedIn } from "../../forms.js";
 import { given } from "../../grant.js";
+import { entriesBetween } from "../../log-pages.js";
 import { card, deferred, faint, folded, row, rows, tiles } from "../../parts.js";
 import { ended, inForce, permissionRow } from "../../permissions.js";
 import { all, randomId } from "../../sdk.js";
@@ -21,6 +21,8 @@ import { day, t } from "../../texts.js";
 
 const DAY_SECONDS = 86_400;
 const MANDATE_DAYS = 30;
+/** The contract's limit. */
+const MANDATE_DAYS_MAX = 366;
 /** Lets the page load first. */
 const DELIVERY_DELAY_MS = 2_000;
 
@@ -83,7 +85,7 @@ const shuttingOut = (me) =>
 
 /** The ledger lists no mandates for who gave them, but the trail has them. @param {Session} me */
 async function mandateRows(me) {
-  const trail = await accessLog(me);
+  const trail = await entriesBetween(me, me.now() - MANDATE_DAYS_MAX * DAY_SECONDS);
   const ended = new Set(trail.filter((it) => it.act === "endMandate").map((it) => it.object));
   const end = (/** @type {string} */ id) => me.contracts.audit.endMandate(id).then(() => go(t("Done.")));
   return trail

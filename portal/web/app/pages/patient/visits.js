@@ -36,7 +36,7 @@ export async function visitsPage(me, patient, part, ...rest) {
   const isOwn = patient === me.id;
   const [requests, visits, health] = await Promise.all([
     isOwn ? all(me.contracts.appointments.listMine) : [],
-    visitsOf(me, patient),
+    visitsOf(me, patient, 0),
     healthOf(me, patient).catch(() => undefined),
   ]);
   const waiting = requests.filter((it) => it.status === "open");
@@ -51,7 +51,13 @@ export async function visitsPage(me, patient, part, ...rest) {
         buttonLink(`${visitsAddress(me, patient)}/book`, t("Book a visit"), { main: true }),
         isOwn && buttonLink("#/visits/request", t("Request any doctor")),
       ),
-      watch(me, card(isOwn ? t("Your visits") : t("Upcoming visits"), upcoming(me, current, health)), visits, patient),
+      watch(
+        me,
+        card(isOwn ? t("Your visits") : t("Upcoming visits"), upcoming(me, current, health)),
+        visits,
+        patient,
+        0,
+      ),
       waiting.length > 0 &&
         card(
           t("Waiting for an offer"),
