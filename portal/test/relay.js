@@ -7,8 +7,8 @@ import { encode, Message } from "../../sdk/javascript/src/wire/protobuf.js";
 
 /** The person behind a relay. `change` gets each answer to a call of `name`, and the organisation that was asked. */
 export function behind({ id, keys, gateway }, transport, name, change) {
-  const call = async (org, method, messages) => {
-    const answer = await transport.call(org, method, messages);
+  const call = async (org, method, messages, headers) => {
+    const answer = await transport.call(org, method, messages, headers);
     const isMeant = /Endorse|Evaluate/.test(method) && Buffer.from(messages[0]).includes(name);
     return isMeant ? { ...answer, messages: [await change(answer.messages[0], org, method)] } : answer;
   };

@@ -8,7 +8,7 @@ import { newUser, share, store, userOf } from "../people.js";
 import { numberOf, signUp } from "./sign-up.js";
 
 const [HOSPITAL, WITNESSES] = ["HospitalAMSP", ["InsurerMSP", "ResearchMSP"]];
-const STORIES = [paging, discreet, forging, copied, cutOff, moving, failover, outage];
+const STORIES = [paging, discreet, direct, forging, copied, cutOff, moving, failover, outage];
 
 export async function homes(stage) {
   const [early, doctor] = [await newUser(stage, "early"), await userOf(stage, "doctor-b")];
@@ -50,9 +50,9 @@ async function paging({ doctor, old, record }) {
 /** An id reaches no channel that lacks it. */
 async function discreet({ doctor: { id, keys, gateway }, early, old, record, channel }) {
   const sent = [];
-  const call = (org, method, messages) => {
+  const call = (org, method, messages, headers) => {
     sent.push(Buffer.concat(messages));
-    return gateway.transport.call(org, method, messages);
+    return gateway.transport.call(org, method, messages, headers);
   };
   const [doctor, unknown] = [
     await connect({ ...gateway.transport, call }, { id, keys, identity: gateway.identity }),
@@ -63,6 +63,19 @@ async function discreet({ doctor: { id, keys, gateway }, early, old, record, cha
   const wentHome = (wanted) => [...new Set(sent.filter((it) => it.includes(wanted)).map((it) => it.includes(channel)))];
   assert.deepEqual([old.id, unknown, record.id].map(wentHome), [[false], [false], [true]]);
   assert.ok(!wentHome(early.id).includes(true));
+}
+
+/** A visitor's access is endorsed without the visitor's gateway, unless a holder is unresponsive. */
+async function direct({ doctor: { id, keys, gateway }, record }) {
+  for (const unresponsive of [gateway.org, WITNESSES[0]]) {
+    const call = (org, method, messages, headers) => {
+      const isAccess = method.endsWith("/Endorse") && Buffer.concat(messages).includes("records:Open");
+      const isLost = isAccess && org === unresponsive;
+      return isLost ? new Promise(() => {}) : gateway.transport.call(org, method, messages, headers);
+    };
+    const doctor = await connect({ ...gateway.transport, call }, { id, keys, identity: gateway.identity });
+    assert.equal(textOf((await doctor.records.open(record.id, "TREAT")).content), "A result");
+  }
 }
 
 /** A dishonest portal has the keys of some peers. */

@@ -11,8 +11,8 @@ const MENTION = /"(?:actor|auditor|author|from|practitioner|researcher|subject|t
  */
 export const watchingMentions = (transport, learn) => ({
   ...transport,
-  async call(org, method, messages) {
-    const answer = await transport.call(org, method, messages);
+  async call(org, method, messages, headers) {
+    const answer = await transport.call(org, method, messages, headers);
     if (/\/(Evaluate|Endorse)$/.test(method)) {
       const text = answer.messages.map((it) => new TextDecoder().decode(it)).join("");
       await learn([...new Set(Array.from(text.matchAll(MENTION), (found) => found[1]))]);

@@ -62,9 +62,9 @@ function interrupted(transport, { at, kill, org: only }, onKill) {
   };
   return {
     ...transport,
-    async call(org, method, request) {
+    async call(org, method, request, headers) {
       await pass(org);
-      return transport.call(org, method, request).finally(() => pass(org));
+      return transport.call(org, method, request, headers).finally(() => pass(org));
     },
   };
 }

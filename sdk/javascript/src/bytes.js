@@ -43,7 +43,11 @@ export function latin1(letters) {
 export const unpem = (pem) => unbase64(pem.split("-----")[2]?.replace(/\s/g, "") ?? "");
 
 /** @param {Bytes} one @param {Bytes} other */
-export const same = (one, other) => one.length === other.length && one.every((byte, at) => byte === other[at]);
+export function same(one, other) {
+  if (one.length !== other.length) return false;
+  for (let at = 0; at < one.length; at++) if (one[at] !== other[at]) return false;
+  return true;
+}
 
 /** @param {number} length @returns {Bytes} */
 export const random = (length) => crypto.getRandomValues(new Uint8Array(length));

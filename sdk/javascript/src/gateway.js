@@ -1,8 +1,10 @@
 // Fabric's gateway: evaluate, and endorse, submit and wait for the commit.
 
+import { endorsedByHolders } from "./endorsement/holders.js";
 import { CarecordError } from "./error.js";
 import { propose, resultOf } from "./proposal.js";
-import { enough, patiently } from "./wire/patience.js";
+import { Submission } from "./submission.js";
+import { patiently } from "./wire/patience.js";
 import { encode, Message } from "./wire/protobuf.js";
 
 /** @import { Bytes } from "./bytes.js" */
@@ -20,9 +22,12 @@ import { encode, Message } from "./wire/protobuf.js";
  * @property {Bytes} result
  * @property {(org: string) => Promise<void>} knownAt waits until that organisation's peer has it too
  */
+/** @typedef {(result: Bytes, submission: Submission) => void} OnSent */
 
 const PATIENCE_MS = 10_000;
 const VALID = 0;
+/** `Submit` with the first header waits for the commit. Its answer has the second if the transaction is valid. */
+const [AWAIT_COMMIT, VALID_IN_BLOCK] = ["carecord-await-commit", "carecord-valid-in-block"];
 /** MVCC_READ_CONFLICT and PHANTOM_READ_CONFLICT. */
 const CONFLICTS = [11, 12];
 /** A conflict with a transaction that set the key's endorsement policy is reported as a policy failure with this code. Peers up to 0.3.0 send only the words. See `proto/src/transaction.rs`. */
@@ -114,11 +119,12 @@ export class Gateway {
   /**
    * Ends when the call is valid on the ledger. It counts once, however often it is tried.
    * @param {Call} call @param {(result: Bytes) => Promise<void>} [endorsed] runs before the transaction is sent to be ordered
+   * @param {OnSent} [onSent] runs just after that, for each try
    * @returns {Promise<Committed>}
    */
-  submit = (call, endorsed) => {
+  submit = (call, endorsed, onSent) => {
     /** @type {Send<Committed>} */
-    const send = (there, it) => patiently(there.patienceMs, () => there.#submit(it, endorsed));
+    const send = (there, it) => patiently(there.patienceMs, () => there.#submit(it, endorsed, onSent));
     return this.router?.submit(this, call, send) ?? send(this, call);
   };
 
@@ -135,30 +141,34 @@ export class Gateway {
   /** The message of bytes and their signature. @param {Bytes} bytes */
   signed = async (bytes) => encode({ 1: bytes, 2: await this.identity.key.sign(bytes) });
 
-  /** @param {Call} call @param {(result: Bytes) => Promise<void>} [endorsed] @returns {Promise<Committed>} */
-  async #submit(call, endorsed) {
-    const [proposal, home] = [await this.#propose(call), this.org];
-    const prepared = (await this.#ask(home, "Endorse", await this.#request(proposal, call.endorsers))).answer
-      .at(1)
-      .bytes(1);
+  /** @param {Call} call @param {(result: Bytes) => Promise<void>} [endorsed] @param {OnSent} [onSent] @returns {Promise<Committed>} */
+  async #submit(call, endorsed, onSent) {
+    const proposal = await this.#propose(call);
+    const isAccess = call.chaincode === "health" && ACCESSES.includes(`${call.args[0]}`.replace(/^main:/, ""));
+    const prepared = await this.#endorse(proposal, call, isAccess);
     const [result, txId] = [resultOf(proposal, prepared), proposal.txId];
     await endorsed?.(result);
     const request = encode({ 1: txId, 2: this.transport.channel, 3: await this.signed(prepared) });
-    const isAccess = call.chaincode === "health" && ACCESSES.includes(`${call.args[0]}`.replace(/^main:/, ""));
     const settle = isAccess ? undefined : this.tally?.begin("ledger");
-    const refusal = await this.#order(txId, request);
-    settle?.(!refusal);
-    if (refusal) throw refusal;
-    // The next call may build on it, so the other endorsers should have it.
-    const others = Object.keys(this.transport.peers).filter((org) => org !== home);
-    const known = new Map([
-      [home, Promise.resolve()],
-      ...others.map((org) => /** @type {const} */ ([org, this.status(txId, org)])),
-    ]);
-    await enough([...known.values()], 1);
-    const knownAt = (/** @type {string} */ org) =>
-      (known.get(org) ?? Promise.reject()).catch(() => this.status(txId, org));
-    return { txId, result, knownAt };
+    const committing = this.#order(txId, request).then((refusal) => {
+      settle?.(!refusal);
+      if (refusal) throw refusal;
+    });
+    const submission = new Submission(this, txId, committing);
+    // Requests that wait for the commit must come after `Submit` in a browser's queue for its six connections.
+    onSent?.(result, submission);
+    await committing;
+    await submission.spread();
+    return { txId, result, knownAt: submission.knownAt };
+  }
+
+  /** Any two holders can endorse an access. For other calls, only a gateway knows the policy. @param {Proposal} proposal @param {Call} call @param {boolean} isAccess */
+  #endorse(proposal, call, isAccess) {
+    const ask = async (/** @type {string} */ org, /** @type {string[] | undefined} */ endorsers) =>
+      (await this.#ask(org, "Endorse", await this.#request(proposal, endorsers))).answer.at(1).bytes(1);
+    const atGateway = () => ask(this.org, call.endorsers);
+    if (!this.home || Object.hasOwn(this.transport.peers, this.org) || !isAccess || call.endorsers) return atGateway();
+    return endorsedByHolders(this.home, (org) => ask(org, [org]), atGateway);
   }
 
   /**
@@ -169,10 +179,11 @@ export class Gateway {
   async #order(txId, request) {
     let [tries, isTaken] = [0, false];
     try {
-      await patiently(this.patienceMs, () => {
+      const { headers } = await patiently(this.patienceMs, () => {
         tries++;
-        return this.#ask(this.org, "Submit", request);
+        return this.#ask(this.org, "Submit", request, { [AWAIT_COMMIT]: "1" });
       });
+      if (VALID_IN_BLOCK in headers) return undefined;
       isTaken = true;
       return await patiently(this.patienceMs, () =>
         this.status(txId).catch((error) => (error.txId ? error : Promise.reject(error))),
@@ -193,9 +204,9 @@ export class Gateway {
   #request = async ({ txId, bytes }, org) =>
     encode({ 1: txId, 2: this.transport.channel, 3: await this.signed(bytes), 4: org });
 
-  /** @param {string} org @param {string} method @param {Bytes} request */
-  async #ask(org, method, request) {
-    const { messages, headers } = await this.transport.call(org, `/gateway.Gateway/${method}`, [request]);
+  /** @param {string} org @param {string} method @param {Bytes} request @param {Record<string, string>} [more] headers */
+  async #ask(org, method, request, more) {
+    const { messages, headers } = await this.transport.call(org, `/gateway.Gateway/${method}`, [request], more);
     return { answer: new Message(messages[0]), headers };
   }
 }

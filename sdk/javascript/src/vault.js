@@ -10,6 +10,7 @@ import { SUITE } from "./wrap.js";
 /** @import { Bytes } from "./bytes.js" */
 /** @import { Gateway } from "./gateway.js" */
 /** @import { Binding } from "./seal.js" */
+/** @import { Submission } from "./submission.js" */
 /** @import { Keyed, Wrap } from "./wrap.js" */
 /** @typedef {{ record: string, wrap: Wrap }} ChartWrap */
 /** @typedef {{ id: string, kid: string }} Holder who has a wrap, and to which of their keys */
@@ -38,9 +39,11 @@ const SECONDS = { Put: 5, Get: 4, PutWraps: 5, ReleaseWrap: 6, ReleaseShare: 6, 
 
 export class Vault {
   #gateway;
+  #after;
 
-  /** @param {Gateway} gateway @param {string} org */
-  constructor(gateway, org) {
+  /** @param {Gateway} gateway @param {string} org @param {Submission} [after] the access that each request waits for */
+  constructor(gateway, org, after) {
+    this.#after = after;
     this.#gateway = gateway;
     this.org = org;
   }
@@ -219,11 +222,20 @@ export class Vault {
   }
 
   /** @param {keyof SECONDS} call @param {Parameters<typeof encode>[0]} fields */
-  #ask = async (call, fields) => (await this.#send(call, [await this.#signed(call, fields)]))[0] ?? new Message();
+  async #ask(call, fields) {
+    /** @param {Record<string, string>} [headers] */
+    const send = async (headers) => this.#send(call, [await this.#signed(call, fields)], headers);
+    return (await (this.#after?.atVault(this.org, send) ?? send()))[0] ?? new Message();
+  }
 
-  /** @param {keyof SECONDS} call @param {Bytes[]} requests */
-  async #send(call, requests) {
-    const { messages } = await this.#gateway.transport.call(this.org, `/carecord.vault.Vault/${call}`, requests);
+  /** @param {keyof SECONDS} call @param {Bytes[]} requests @param {Record<string, string>} [headers] */
+  async #send(call, requests, headers) {
+    const { messages } = await this.#gateway.transport.call(
+      this.org,
+      `/carecord.vault.Vault/${call}`,
+      requests,
+      headers,
+    );
     return messages.map((bytes) => new Message(bytes));
   }
 

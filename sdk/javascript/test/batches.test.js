@@ -6,6 +6,7 @@ import { after, test } from "node:test";
 import { CarecordError, unreachable } from "../src/error.js";
 import { all, connect, textOf, utf8 } from "../src/index.js";
 import { fromFolder } from "../src/node/index.js";
+import { AFTER } from "../src/wire/grpc.js";
 import { pause } from "../src/wire/patience.js";
 import { network } from "./network.js";
 
@@ -89,12 +90,48 @@ test("vaults without the batch requests still give the records, and one vault ma
   assert.deepEqual([results, transactions], [texts, 1]);
 });
 
+test("a batch asks the vaults before its commit is reported, and again after a lost request", async () => {
+  const [steps, lost] = [[], new Map()];
+  const reader = await through(doctor, async (call, org, method, _request, headers) => {
+    if (method.endsWith("/Submit")) return call().finally(() => steps.push("committed"));
+    if (!method.endsWith("/Chart")) return call();
+    steps.push(headers ? "shares" : "other");
+    lost.set(org, (lost.get(org) ?? 0) + 1);
+    return lost.get(org) <= 2 ? Promise.reject(unreachable("lost")) : call();
+  });
+  const { results, transactions } = await opened(reader, good);
+  assert.deepEqual([results, transactions], [texts, 1]);
+  assert.ok(steps.slice(0, steps.indexOf("committed")).includes("shares"));
+});
+
+test("a vault that cannot wait for a commit is asked too early only once", async () => {
+  const early = [];
+  const reader = await through(doctor, (call, org, _method, _request, headers) =>
+    headers?.[AFTER] && early.push(org) ? Promise.reject(new CarecordError("CR-VLT-031", "refused")) : call(),
+  );
+  for (const _ of [0, 1]) assert.equal(textOf((await reader.records.open(good[0].id, "TREAT")).content), texts[0]);
+  assert.deepEqual(early.sort(), [...good[0].keepers].sort());
+});
+
+test("a record is stored although one of two peers cannot name its custodians before the commit", async () => {
+  const writer = await through(author, (call, org, _method, [request]) =>
+    org !== author.org && Buffer.from(request).includes("consent:CustodiansFor")
+      ? Promise.reject(new CarecordError("CR-CC-001", "no such function"))
+      : call(),
+  );
+  const { id, keepers } = await writer.records.add(utf8("mixed releases"), { patient: alice.id });
+  assert.equal((await alice.vault(keepers[0]).holders([id])).get(id).length, 3, "patient, doctor and custodian");
+  await alice.records.erase(id);
+});
+
 test("a record that is hidden between the transaction and the release of its key stays closed", async () => {
   const late = await add("finding late");
   let hiding;
-  const reader = await through(doctor, async (call, _org, method) => {
+  const reader = await through(doctor, async (call, org, method, _request, headers) => {
+    if (!method.includes("Vault") || !headers) return call();
+    await doctor.gateway.status(headers[AFTER], org);
     // On the ledger alone, so that the vaults still have the doctor's shares.
-    if (method.includes("Vault")) hiding ??= alice.contracts.records.hide(late.id);
+    hiding ??= alice.contracts.records.hide(late.id);
     await hiding;
     return call();
   });

@@ -44,7 +44,7 @@ async function newPatient() {
 
 /** The same person, with `line` between them and the peers. */
 function through({ gateway: { transport, identity }, id, keys }, line, patienceMs = 0) {
-  const call = (org, method, messages) => line(method, () => transport.call(org, method, messages));
+  const call = (org, method, messages, headers) => line(method, () => transport.call(org, method, messages, headers));
   return connect({ ...transport, call }, { id, identity, keys }, { patienceMs });
 }
 
@@ -93,15 +93,21 @@ async function atEachCall(person, { prepare, run, isOnLedger, whileCut, check })
 }
 
 describe("with the connection cut at each call", { concurrency: 4 }, () => {
-  test("a record is stored once, and opens for its patient and her doctor as soon as it is on the ledger", async () => {
+  test("a record is stored once, and opens for a doctor and for break-glass access as soon as it is on the ledger", async () => {
     const patient = await newPatient();
     await patient.consent.give(terms(specialist));
+    for (const by of ["registrar-a", "registrar-b"]) await net.run("emergency", "name", "doctor-a", "--as", by);
+    await doctorA.consent.breakGlass(patient.id, "unconscious");
     const stored = async ({ before }) => (await chartOf(patient)).filter((it) => !before.has(it.id));
     await atEachCall(doctorA, {
       prepare: async () => ({ text: randomId(), before: new Set((await chartOf(patient)).map((it) => it.id)) }),
       run: (me, { text }) => me.records.add(utf8(text), { patient: patient.id, card: { title: text } }),
       isOnLedger: async (state) => (await stored(state)).length > 0,
-      whileCut: async (state) => assert.equal(await read(specialist, (await stored(state))[0]), state.text),
+      async whileCut(state) {
+        const [record] = await stored(state);
+        assert.equal(await read(specialist, record), state.text);
+        assert.equal(await read(doctorA, record, "ETREAT"), state.text);
+      },
       async check(state) {
         const records = await patient.records.withCards(await stored(state), "PATRQT");
         assert.deepEqual(

@@ -2,6 +2,7 @@
 
 import { invalid, untrusted } from "../error.js";
 import { unlessOlderPeer } from "../health/refusals.js";
+import { limited, started } from "../wire/patience.js";
 import { SYSTEM_MARK } from "./tables.js";
 import { ensure, string } from "./values.js";
 
@@ -13,7 +14,6 @@ import { ensure, string } from "./values.js";
 
 /** The most answers of the ledger that are remembered for one reader. */
 const ANSWERS_MAX = 10_000;
-const LOOKUPS_AT_ONCE = 6;
 /** Enough for the mark of a synchronised record, with the longest name. */
 const MARKED_BYTES = 128;
 /** @type {WeakMap<Person, Map<string, Promise<unknown>>>} */
@@ -33,14 +33,18 @@ async function remembered(person, key, ask) {
 }
 
 /** Who wrote the record's version, and when. The record itself names only its first author. @param {Person} person @param {Record} record @param {Purpose} purpose */
-function versionOf(person, { id, version, author, created }, purpose) {
+function versionOf(person, { id, version, author, created, owner }, purpose) {
   if (version === 1) return { author, at: created };
   return remembered(person, `${id}/${version}`, async () => {
-    const found = (await person.contracts.records.history(id, purpose)).find((it) => it.version === version);
+    const history = await person.forPatient(owner, (it) => it.contracts.records.history(id, purpose));
+    const found = history.find((it) => it.version === version);
     if (!found) throw untrusted("the record's history lacks the version that was opened");
     return found;
   });
 }
+
+/** @param {Person} person @param {string} id */
+const authorOf = (person, id) => remembered(person, id, () => person.contracts.identity.get(id));
 
 /** Its author is not looked up, because nothing is shown in their name. @param {Record} record @param {Fhir} error @returns {InputRecord} */
 const closed = ({ id, created, size, author, org, owner }, error) => ({
@@ -57,7 +61,7 @@ async function inputRecord(person, { record, content, error }, purpose) {
   const version = await Promise.resolve(versionOf(person, record, purpose)).catch((refusal) => ({ refusal }));
   if ("refusal" in version) return closed(record, version.refusal);
   const { author: id, at: stored } = version;
-  const { msp, role } = await remembered(person, id, () => person.contracts.identity.get(id));
+  const { msp, role } = await authorOf(person, id);
   return {
     id: record.id,
     created: record.created,
@@ -79,18 +83,20 @@ async function inputRecord(person, { record, content, error }, purpose) {
   };
 }
 
-/** Asks the ledger once for each synchronised system how current it is. @param {Person} person @param {InputRecord[]} records @param {Purpose} purpose */
-async function addFeeds(person, records, purpose) {
+/** Asks the ledger once for each synchronised system how current it is. @param {Person} person @param {string} patient @param {InputRecord[]} records @param {Purpose} purpose */
+async function addFeeds(person, patient, records, purpose) {
   /** @type {Map<string, Promise<{ read?: number | null, ended?: boolean }>>} */
   const states = new Map();
-  for (const record of records) {
+  const adding = records.map(async (record) => {
     const head = record.content ? new TextDecoder().decode(record.content.subarray(0, MARKED_BYTES)) : "";
     const name = head.startsWith(SYSTEM_MARK) && /^[a-z\d.-]{1,64}(?=")/i.exec(head.slice(SYSTEM_MARK.length))?.[0];
-    if (!name) continue;
+    if (!name) return;
     // A system whose state cannot be read is shown with the date of its newest record.
-    const ask = () => person.contracts.records.getFeed(record.id, name, purpose).catch(() => ({}));
+    const ask = () =>
+      person.forPatient(patient, (it) => it.contracts.records.getFeed(record.id, name, purpose)).catch(() => ({}));
     record.feed = { name, ...(await ensure(states, `${record.firstAuthor?.id}/${name}`, ask)) };
-  }
+  });
+  await Promise.all(adding);
 }
 
 /**
@@ -99,18 +105,26 @@ async function addFeeds(person, records, purpose) {
  * @param {Purpose} purpose for which the records were opened @returns {Promise<Input>}
  */
 export async function chartInput(person, patient, opened, purpose = person.id === patient ? "PATRQT" : "TREAT") {
-  if (opened.some((it) => it.record?.owner !== patient))
-    throw invalid("each item needs a `record` that belongs to the patient");
-  const queue = opened.filter((it) => it.record.status === "active").entries();
-  /** @type {InputRecord[]} */
-  const records = [];
-  const work = async () => {
-    for (const [at, it] of queue) records[at] = await inputRecord(person, it, purpose);
+  return prepareInput(person, patient, [], purpose)(opened);
+}
+
+/**
+ * Starts the queries that need no content, so that they run while the records are opened. Returns the rest of `chartInput`.
+ * @param {Person} person @param {string} patient @param {Record[]} listed the patient's @param {Purpose} purpose
+ * @returns {(opened: Opened[]) => Promise<Input>}
+ */
+export function prepareInput(person, patient, listed, purpose) {
+  const screening =
+    person.id === patient
+      ? undefined
+      : started(person.contracts.records.getScreening(patient, purpose).catch(unlessOlderPeer));
+  started(limited(listed, async (it) => authorOf(person, (await versionOf(person, it, purpose)).author)));
+  return async (opened) => {
+    if (opened.some((it) => it.record?.owner !== patient))
+      throw invalid("each item needs a `record` that belongs to the patient");
+    const active = opened.filter((it) => it.record.status === "active");
+    const records = await limited(active, (it) => inputRecord(person, it, purpose));
+    await addFeeds(person, patient, records, purpose);
+    return { patient, records, ...((await screening)?.withheld && { withheld: true }) };
   };
-  const [screening] = await Promise.all([
-    person.id === patient ? undefined : person.contracts.records.getScreening(patient, purpose).catch(unlessOlderPeer),
-    ...Array.from({ length: LOOKUPS_AT_ONCE }, work),
-  ]);
-  await addFeeds(person, records, purpose);
-  return { patient, records, ...(screening?.withheld && { withheld: true }) };
 }

@@ -16,11 +16,13 @@ export const refusalBehind = (error) => refusals.get(error);
  * @template T
  * @param {Iterable<string>} first @param {Iterable<string>} second candidates for each of the two answers
  * @param {(org: string) => Promise<T>} ask @param {(one: T, other: T) => boolean} isAlike
+ * @param {string} [finalCode] of a refusal that counts even if the other peer answers
  */
-export async function fromTwo(first, second, ask, isAlike) {
+export async function fromTwo(first, second, ask, isAlike, finalCode) {
   const [one, other] = await Promise.allSettled([fromAny(first, ask), fromAny(second, ask)]);
   if (one.status === "fulfilled" && other.status === "fulfilled" && isAlike(one.value, other.value)) return one.value;
-  const isDecisive = (/** @type {CarecordError} */ error) => error.retryable || isForged(error);
+  const isDecisive = (/** @type {CarecordError} */ error) =>
+    error.retryable || isForged(error) || (finalCode && error.code === finalCode);
   if (one.status === "rejected" && (other.status === "rejected" || isDecisive(one.reason))) throw one.reason;
   if (other.status === "rejected" && isDecisive(other.reason)) throw other.reason;
   const difference = new CarecordError("CR-VLT-001", "peers of two organisations answer differently", {

@@ -7,6 +7,7 @@ import { fromTwo, refusalBehind } from "../endorsement/quorum.js";
 import { notSigned } from "../endorsement/roots.js";
 import { parentOfCircle } from "../routing/names.js";
 import { patiently } from "../wire/patience.js";
+import { NO_SUCH_FUNCTION, unlessOlderPeer } from "./refusals.js";
 
 /** @import { TrustRoots } from "../endorsement/roots.js" */
 /** @import { Gateway } from "../gateway.js" */
@@ -15,7 +16,11 @@ import { patiently } from "../wire/patience.js";
 /** On a home channel, one of the two is the hospital: two witnesses could otherwise name a reader. @param {Gateway} gateway @param {Call} call */
 export const agreed = (gateway, call) => gateway.query(call, (there, it) => twoAlike(there, it, true));
 
-/** The same, but two witnesses can answer while the hospital is down. No key may depend on it. @param {Gateway} gateway @param {Call} call */
+/** The same, or nothing if either peer lacks the function. @param {Gateway} gateway @param {Call} call */
+export const agreedUnlessOlder = (gateway, call) =>
+  gateway.query(call, (there, it) => twoAlike(there, it, true, NO_SUCH_FUNCTION)).catch(unlessOlderPeer);
+
+/** Like `agreed`, but two witnesses can answer while the hospital is down. No key may depend on it. @param {Gateway} gateway @param {Call} call */
 export const crossChecked = (gateway, call) => gateway.query(call, (there, it) => twoAlike(there, it, false));
 
 /** An evaluation by one peer; through a portal, the audit log needs two. @param {Gateway} gateway @param {Call} call */
@@ -27,19 +32,19 @@ export const evaluated = (gateway, call) =>
 /** The answer of the gateway's own organisation, which a portal cannot alter. @param {Gateway} gateway @param {Call} call */
 export const signedByOwn = (gateway, call) => patiently(gateway.patienceMs, () => answerOf(gateway, gateway.org, call));
 
-/** @param {Gateway} gateway @param {Call} call @param {boolean} needsHospital */
-const twoAlike = (gateway, call, needsHospital) =>
+/** @param {Gateway} gateway @param {Call} call @param {boolean} needsHospital @param {string} [finalCode] */
+const twoAlike = (gateway, call, needsHospital, finalCode) =>
   patiently(gateway.patienceMs, async () => {
     const [{ org: first, home }, { peers, roots }] = [gateway, gateway.transport];
     const ask = (/** @type {string} */ org) => answerOf(gateway, org, call);
     if (home) {
       const witnesses = home.witnesses.filter((org) => Object.hasOwn(peers, org));
-      if (needsHospital || first === home.hospital) return fromTwo([home.hospital], witnesses, ask, same);
+      if (needsHospital || first === home.hospital) return fromTwo([home.hospital], witnesses, ask, same, finalCode);
       const holders = Object.keys(peers).values();
-      return fromTwo(holders, holders, ask, same);
+      return fromTwo(holders, holders, ask, same, finalCode);
     }
     const others = Object.keys(peers).filter((org) => org !== first && org !== gateway.identity.mspId);
-    if (Object.keys(peers).some((org) => org !== first)) return fromTwo([first], others, ask, same);
+    if (Object.keys(peers).some((org) => org !== first)) return fromTwo([first], others, ask, same, finalCode);
     const result = await ask(first);
     // The portal lists the peers, so only the pinned configuration can say that there is no second organisation.
     if (roots && Object.keys((await roots.current(gateway)).organisations).length > 1)

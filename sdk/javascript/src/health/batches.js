@@ -3,15 +3,16 @@
 
 import { CarecordError, untrusted } from "../error.js";
 import { CONTENT_BYTES_PER_ANSWER, CONTENTS_PER_REQUEST } from "../vault.js";
-import { attempt, enough } from "../wire/patience.js";
+import { attempt, limited, started } from "../wire/patience.js";
 import { kidOf, unwrap } from "../wrap.js";
+import { accessing } from "./accessing.js";
 import { grouped, idsOf } from "./chart.js";
 import { decrypted, sealedOf } from "./contents.js";
 import { denied, fromShares, needed, noKey } from "./keepers.js";
 import { unlessOlderPeer } from "./refusals.js";
 
 /** @import { Bytes } from "../bytes.js" */
-/** @import { Committed } from "../gateway.js" */
+/** @import { Submission } from "../submission.js" */
 /** @import { Wrap } from "../wrap.js" */
 /** @import { Caller } from "./caller.js" */
 /** @import { OpenResult, Purpose, Record } from "./model.js" */
@@ -28,8 +29,6 @@ const OPEN_MANY_MAX = 500;
 /** Bytes of the records of one batch, which are in memory together. */
 const BATCH_BYTES_MAX = 16 << 20;
 const BATCHES_AT_ONCE = 4;
-/** Calls for the records of one batch that run at the same time. A browser opens six connections to a host. */
-const CALLS_AT_ONCE = 6;
 /** What an orderer says of a transaction that is larger than the channel allows. */
 const TOO_LARGE = "exceeds maximum allowed";
 
@@ -41,9 +40,7 @@ export async function* openMany(me, records, purpose, openOne) {
   const running = [];
   for (const batch of charts.flatMap((chart) => inParts(chart, OPEN_MANY_MAX, BATCH_BYTES_MAX))) {
     const results = me.forPatient(batch[0].owner, (there) => openBatch(there, batch, purpose, openOne));
-    // A failure is thrown when its batch's turn comes, and is of no interest if the caller stops before that.
-    results.catch(() => {});
-    if (running.push(results) === BATCHES_AT_ONCE) yield* (await running.shift()) ?? [];
+    if (running.push(started(results)) === BATCHES_AT_ONCE) yield* (await running.shift()) ?? [];
   }
   for (const results of running) yield* await results;
 }
@@ -54,25 +51,35 @@ async function openBatch(me, batch, purpose, openOne) {
     const opened = await openOne(me, id);
     return { ...opened, stored: await storedAt(me, opened.record, purpose) };
   };
+  const fetch = (/** @type {OpenResult[]} */ results, /** @type {Submission} */ submission) =>
+    fetchBatch(me, batch, results, submission, (id) => submission.valid.then(() => alone(id)));
   // Custodians release their shares for one record per transaction.
-  const committed = batch.length > 1 && purpose !== "ETREAT" ? await decided(me, batch, purpose) : undefined;
-  if (!committed) return limited(batch, ({ id }) => settled(id, alone(id), isOfVault));
-  /** @type {OpenResult[]} */
-  const results = committed.answer;
+  const access =
+    batch.length > 1 && purpose !== "ETREAT"
+      ? await accessing(me, ["records:OpenMany", batch[0].owner, idsOf(batch), purpose], fetch).catch(unlessUnbatched)
+      : undefined;
+  return access?.fetched ?? limited(batch, ({ id }) => settled(id, alone(id), isOfVault));
+}
+
+/**
+ * @param {Caller} me @param {Record[]} batch @param {OpenResult[]} results @param {Submission} submission
+ * @param {(id: string) => Promise<Opened & { stored: number }>} alone
+ */
+async function fetchBatch(me, batch, results, submission, alone) {
   if (results.length !== batch.length || results.some((it, at) => it.record && it.record.id !== batch[at].id))
     throw untrusted("the peer answers about other records than were asked for");
   const permitted = results.flatMap((it) => it.record ?? []);
   const [shares, contents, kids] = await Promise.all([
-    sharesOf(me, permitted, committed),
+    sharesOf(me, permitted, submission),
     smallContents(me, permitted),
     Promise.all(me.keys.map((key) => kidOf(key.public))),
   ]);
   const open = async (/** @type {OpenResult} */ { record, stored }) => {
-    if (!record) throw denied(committed.txId);
+    if (!record) throw denied(submission.txId);
     const dataKey = await keyOf(me, record, shares, kids);
     if (!dataKey) return alone(record.id);
     const sealed = contents.get(record.id) ?? (await sealedOf(me, record));
-    return { record, content: await decrypted(dataKey, record, sealed), txId: committed.txId, stored };
+    return { record, content: await decrypted(dataKey, record, sealed), txId: submission.txId, stored };
   };
   // The ledger has answered, so whatever fails from here on concerns one record's vaults.
   return limited(results, (result, at) => settled(batch[at].id, open(result), () => true));
@@ -80,12 +87,9 @@ async function openBatch(me, batch, purpose, openOne) {
 
 /**
  * Nothing if an endorser does not have the function, or the channel does not take a transaction of that size.
- * @param {Caller} me @param {Record[]} batch @param {Purpose} purpose
+ * @param {Error} error
  */
-const decided = (me, batch, purpose) =>
-  me
-    .noted("records:OpenMany", batch[0].owner, idsOf(batch), purpose)
-    .catch((error) => (`${error.message}`.includes(TOO_LARGE) ? undefined : unlessOlderPeer(error)));
+const unlessUnbatched = (error) => (`${error.message}`.includes(TOO_LARGE) ? undefined : unlessOlderPeer(error));
 
 /** @param {CarecordError} error */
 const isOfVault = (error) => error.code.startsWith("CR-VLT-");
@@ -104,15 +108,16 @@ async function settled(id, opening, isOfRecord) {
   }
 }
 
-/** Asks each key-share holder once; one of three or more may stay silent. @param {Caller} me @param {Record[]} records @param {Committed} committed */
-async function sharesOf(me, records, committed) {
+/** Asks each key-share holder; one of three or more may stay silent. @param {Caller} me @param {Record[]} records @param {Submission} submission */
+async function sharesOf(me, records, submission) {
   /** @type {Shares} */
   const shares = new Map();
-  const asking = [...new Set(records.flatMap((it) => it.keepers))].map(async (org) => {
-    await committed.knownAt(org);
-    shares.set(org, await me.vault(org).releaseEach(committed.txId, me.kid));
-  });
-  await attempt(() => enough(asking, asking.length > 2 ? asking.length - 1 : asking.length));
+  const orgs = [...new Set(records.flatMap((it) => it.keepers))];
+  await attempt(() =>
+    me.atVaults(orgs, orgs.length > 2 ? orgs.length - 1 : orgs.length, submission, async (vault) => {
+      if (!shares.has(vault.org)) shares.set(vault.org, await vault.releaseEach(submission.txId, me.kid));
+    }),
+  );
   return shares;
 }
 
@@ -169,23 +174,4 @@ function inParts(records, countMax, bytesMax) {
     }
   }
   return parts;
-}
-
-/**
- * The results of `work` for all items, in their order. No further item is started after a failure.
- * @template T, R @param {T[]} items @param {(item: T, at: number) => Promise<R>} work @returns {Promise<R[]>}
- */
-async function limited(items, work) {
-  /** @type {R[]} */
-  const results = [];
-  let next = 0;
-  const worker = async () => {
-    for (let at = next++; at < items.length; at = next++) results[at] = await work(items[at], at);
-  };
-  try {
-    await Promise.all(Array.from({ length: CALLS_AT_ONCE }, worker));
-  } finally {
-    next = items.length;
-  }
-  return results;
 }

@@ -5,6 +5,7 @@ import { hmac, sha256 } from "../crypto/hash.js";
 import { isOutOfService, untrusted } from "../error.js";
 import { Gateway } from "../gateway.js";
 import { mainOf } from "../routing/names.js";
+import { Submission } from "../submission.js";
 import { Tally } from "../tally.js";
 import { Vault } from "../vault.js";
 import { enough, patiently } from "../wire/patience.js";
@@ -184,21 +185,22 @@ export class Caller {
     return { ...committed, answer: parsed(committed.result) };
   }
 
-  /** @param {string} org */
-  vault(org) {
+  /** @param {string} org @param {Submission} [after] */
+  vault(org, after) {
     if (!Object.hasOwn(this.gateway.transport.peers, org))
       throw untrusted("the record names an organisation whose peer is not known");
-    return new Vault(this.gateway, org);
+    return new Vault(this.gateway, org, after);
   }
 
   /**
    * Asks the vaults of some organisations at once, each when its peer knows a transaction; `needed` must answer. What they
    * are asked must be idempotent.
    * @template T
-   * @param {string[]} orgs @param {number} needed @param {Committed | undefined} after @param {(vault: Vault, place: number) => Promise<T>} ask
+   * @param {string[]} orgs @param {number} needed @param {Committed | Submission | undefined} after @param {(vault: Vault, place: number) => Promise<T>} ask
    */
   atVaults(orgs, needed, after, ask) {
     const one = async (/** @type {string} */ org, /** @type {number} */ place) => {
+      if (after instanceof Submission) return ask(this.vault(org, after), place);
       await after?.knownAt(org);
       return ask(this.vault(org), place);
     };

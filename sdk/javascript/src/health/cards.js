@@ -2,8 +2,10 @@
 
 import { same } from "../bytes.js";
 import { openCard, sealCard } from "../card.js";
-import { CarecordError } from "../error.js";
+import { CarecordError, invalid } from "../error.js";
+import { started } from "../wire/patience.js";
 import { unwrapBeginning } from "../wrap.js";
+import { accessing } from "./accessing.js";
 import { byKeepers, grouped, idsOf, ownerOf } from "./chart.js";
 import { fromShares, needed } from "./keepers.js";
 import { ABSENT, unlessOlderPeer } from "./refusals.js";
@@ -11,6 +13,7 @@ import { ABSENT, unlessOlderPeer } from "./refusals.js";
 /** @import { Bytes } from "../bytes.js" */
 /** @import { Card } from "../card.js" */
 /** @import { Committed } from "../gateway.js" */
+/** @import { Submission } from "../submission.js" */
 /** @import { Wrap } from "../wrap.js" */
 /** @import { Caller } from "./caller.js" */
 /** @import { Access } from "./keepers.js" */
@@ -47,12 +50,27 @@ export async function withCards(me, records, purpose) {
 async function cardsOf(me, records, purpose) {
   /** @type {Map<string, Pick<Listed, "card" | "retitled">>} */
   const cards = new Map();
-  for (const [patient, chart] of grouped(await carded(me, records), ownerOf)) {
-    const committed = await me.noted("records:Browse", patient, purpose);
-    const groups = await Promise.all(byKeepers(chart).map((alike) => released(me, alike, committed)));
-    for (const [id, card] of groups.flat()) cards.set(patient + id, card);
+  const finding = started(carded(me, records).then((found) => grouped(found, ownerOf)));
+  const patients = new Set(records.map(ownerOf));
+  for (const patient of patients.size === 1 ? patients : (await finding).keys()) {
+    const chart = finding.then((found) => found.get(patient) ?? []);
+    for (const [id, card] of await browsed(me, patient, chart, purpose)) cards.set(patient + id, card);
   }
   return [...cards];
+}
+
+/**
+ * The access is endorsed while the vaults look for cards. It is submitted, and so logged, only if they find one.
+ * @param {Caller} me @param {string} patient @param {Promise<Record[]>} chart the records that have a card @param {Purpose} purpose
+ */
+async function browsed(me, patient, chart, purpose) {
+  const fetch = async (/** @type {unknown} */ _, /** @type {Submission} */ submission) =>
+    (await Promise.all(byKeepers(await chart).map((alike) => released(me, alike, submission)))).flat();
+  const ifAny = async () => {
+    if (!(await chart.catch(() => [])).length) throw invalid("no record has a title");
+  };
+  const access = started(accessing(me, ["records:Browse", patient, purpose], fetch, ifAny));
+  return (await chart).length ? (await access).fetched : [];
 }
 
 /** Those that have a card. @param {Caller} me @param {Record[]} records of one channel */
@@ -64,10 +82,10 @@ export async function carded(me, records) {
   return records.filter(({ id }) => found.has(id));
 }
 
-/** @param {Caller} me @param {Record[]} records with the same keepers @param {Committed} committed */
-async function released(me, records, committed) {
-  const answers = await me.atVaults(records[0].keepers, needed(records[0]), committed, (vault) =>
-    vault.releaseCards(idsOf(records), me.kid, committed.txId),
+/** @param {Caller} me @param {Record[]} records with the same keepers @param {Submission} submission */
+async function released(me, records, submission) {
+  const answers = await me.atVaults(records[0].keepers, needed(records[0]), submission, (vault) =>
+    vault.releaseCards(idsOf(records), me.kid, submission.txId),
   );
   const byRecord = grouped(answers.flat(), (it) => it.record);
   return Promise.all(

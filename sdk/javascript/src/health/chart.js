@@ -2,10 +2,12 @@
 
 import { pieces } from "../bytes.js";
 import { inShares, unwrap, wrap } from "../wrap.js";
+import { accessing } from "./accessing.js";
 import { all } from "./contracts.js";
 import { fromShares, needed, storeSafely } from "./keepers.js";
 import { unlessOlderPeer } from "./refusals.js";
 
+/** @import { Submission } from "../submission.js" */
 /** @import { Receiver } from "../wrap.js" */
 /** @import { Caller } from "./caller.js" */
 /** @import { Record } from "./model.js" */
@@ -79,11 +81,12 @@ export async function deleteWraps(me, records, kid) {
 /** @param {Caller} me @param {Record[]} records with the same keepers @param {Receiver} to */
 async function sealBatch(me, records, to) {
   const [{ keepers }, enough] = [records[0], needed(records[0])];
-  const committed =
-    (await me.noted("records:OpenMineToPass", idsOf(records)).catch(unlessOlderPeer)) ??
-    (await me.noted("records:OpenMine", idsOf(records)));
-  const released = await me.atVaults(keepers, enough, committed, (vault) => vault.releaseMany(committed.txId, me.kid));
-  const own = grouped(released.flat(), (it) => it.record);
+  const release = (/** @type {unknown} */ _, /** @type {Submission} */ submission) =>
+    me.atVaults(keepers, enough, submission, (vault) => vault.releaseMany(submission.txId, me.kid));
+  const { committed, fetched } =
+    (await accessing(me, ["records:OpenMineToPass", idsOf(records)], release).catch(unlessOlderPeer)) ??
+    (await accessing(me, ["records:OpenMine", idsOf(records)], release));
+  const own = grouped((await fetched).flat(), (it) => it.record);
   const sealing = records.map(async (record) => {
     const dataKey = await fromShares(me, own.get(record.id)?.map((it) => it.wrap) ?? [], (whole, key) =>
       unwrap(whole, record, key),

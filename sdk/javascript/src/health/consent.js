@@ -1,7 +1,7 @@
 // Consent: a patient permits or ends, and the reader's keys follow. What is broken off can be repeated.
 
 import { CarecordError, hasCode } from "../error.js";
-import { attempt } from "../wire/patience.js";
+import { attempt, started } from "../wire/patience.js";
 import { wrap } from "../wrap.js";
 import { deleteWraps, sealReadable } from "./chart.js";
 import { all } from "./contracts.js";
@@ -118,9 +118,9 @@ export class Consent {
 async function followed(me, grant) {
   const { grantee, effect } = grant;
   if (!("subject" in grantee) || effect !== "permit") return { ...grant, keyless: [], liftedBlock: false };
-  const [grants, keyless] = [await all(me.contracts.consent.listMine), await sealReadable(me, grantee.subject)];
+  const [grants, keyless] = [started(all(me.contracts.consent.listMine)), await sealReadable(me, grantee.subject)];
   const isLifted = (/** @type {Grant} */ it) => isBlockOn(it, grantee.subject) && it.revoked === grant.created;
-  return { ...grant, keyless, liftedBlock: grants.some(isLifted) };
+  return { ...grant, keyless, liftedBlock: (await grants).some(isLifted) };
 }
 
 /** Whether a grant is the denial by which a patient has ended a person's access. @param {Grant} grant @param {string} person */
@@ -129,9 +129,9 @@ export const isBlockOn = ({ effect, from, grantee }, person) =>
 
 /** @param {Caller} me @param {string} reader */
 async function takeKeysBack(me, reader) {
+  const closed = started(all(me.agreed.records.listClosedTo, reader));
   const { encryptionKey } = await me.contracts.identity.get(reader);
-  if (encryptionKey)
-    await deleteWraps(me, await all(me.agreed.records.listClosedTo, reader), encryptionKey.registration.kid);
+  if (encryptionKey) await deleteWraps(me, await closed, encryptionKey.registration.kid);
 }
 
 /**

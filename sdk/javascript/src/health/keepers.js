@@ -3,18 +3,21 @@
 import { NEEDED } from "../crypto/shares.js";
 import { custodianId, sealShare } from "../custody.js";
 import { CarecordError, hasCode, untrusted } from "../error.js";
-import { attempt, patiently } from "../wire/patience.js";
+import { attempt, patiently, started } from "../wire/patience.js";
 import { inShares, join, kidOf, unwrap, wrap } from "../wrap.js";
+import { accessing } from "./accessing.js";
+import { sealedOf } from "./contents.js";
 import { unlessOlderPeer } from "./refusals.js";
 import { verified } from "./registration.js";
 
 /** @import { Bytes } from "../bytes.js" */
 /** @import { EncryptionKey } from "../crypto/x25519.js" */
 /** @import { Committed } from "../gateway.js" */
+/** @import { Submission } from "../submission.js" */
 /** @import { Vault } from "../vault.js" */
 /** @import { Wrap } from "../wrap.js" */
 /** @import { Caller } from "./caller.js" */
-/** @import { Purpose, Recipient, Record } from "./model.js" */
+/** @import { Attempt, Custodian, Purpose, Recipient, Record } from "./model.js" */
 /** @typedef {{ record: Record, dataKey: Bytes, committed: Committed }} Access a data key, and the transaction by which one has it */
 /** @typedef {Omit<Access, "committed"> & { committed?: Committed }} Keyed the same without a transaction to wait for */
 /** @typedef {{ referral?: string }} Passing says that a key is only passed on */
@@ -23,14 +26,23 @@ import { verified } from "./registration.js";
 export const needed = (record) => Math.min(record.keepers.length, NEEDED);
 
 /** Submits the attempt to open a record; a refusal is on the ledger, as a permit is. @param {Caller} me @param {string} id @param {Purpose} purpose @param {Passing} [passing] */
-export async function permitted(me, id, purpose, passing) {
+export const permitted = (me, id, purpose, passing) => ifPermitted(me, id, purpose, passing, async () => ({}));
+
+/**
+ * The same, with what `fetch` gets from the vaults meanwhile.
+ * @template T @param {Caller} me @param {string} id @param {Purpose} purpose @param {Passing | undefined} passing
+ * @param {(record: Record, submission: Submission) => Promise<T>} fetch
+ */
+async function ifPermitted(me, id, purpose, passing, fetch) {
+  const unlessDenied = async (/** @type {Attempt} */ { record }, /** @type {Submission} */ submission) => {
+    if (record?.id !== id) throw denied(submission.txId);
+    return { record, ...(await fetch(record, submission)) };
+  };
   const passed =
-    passing && (await me.noted("records:OpenToPass", id, purpose, passing.referral).catch(unlessOlderPeer));
-  const committed = passed ?? (await me.noted("records:OpenAndGet", id, purpose));
-  /** @type {Record | null} */
-  const record = committed.answer.record;
-  if (record?.id === id) return { record, committed };
-  throw denied(committed.txId);
+    passing &&
+    (await accessing(me, ["records:OpenToPass", id, purpose, passing.referral], unlessDenied).catch(unlessOlderPeer));
+  const { committed, fetched } = passed ?? (await accessing(me, ["records:OpenAndGet", id, purpose], unlessDenied));
+  return { committed, ...(await fetched) };
 }
 
 /** The ledger denied an access. @param {string} txId */
@@ -50,8 +62,18 @@ export function noKey() {
 }
 
 /** `isLacking`: a keeper that is there has no share for the caller. @param {Caller} me @param {string} id @param {Purpose} purpose @param {Passing} [passing] @returns {Promise<Access & { isLacking: boolean }>} */
-export async function access(me, id, purpose, passing) {
-  const { record, committed } = await permitted(me, id, purpose, passing);
+export const access = (me, id, purpose, passing) =>
+  ifPermitted(me, id, purpose, passing, (record, submission) => releasedKey(me, record, submission));
+
+/** The same, with the download of the ciphertext, which starts while the access commits. @param {Caller} me @param {string} id @param {Purpose} purpose */
+export const accessToRead = (me, id, purpose) =>
+  ifPermitted(me, id, purpose, undefined, async (record, submission) => ({
+    sealed: started(sealedOf(me, record)),
+    ...(await releasedKey(me, record, submission)),
+  }));
+
+/** @param {Caller} me @param {Record} record @param {Submission} submission */
+async function releasedKey(me, record, submission) {
   let isLacking = false;
   const lacking = () => {
     isLacking = true;
@@ -59,15 +81,15 @@ export async function access(me, id, purpose, passing) {
   };
   // After a key recovery the vaults release what was wrapped to the lost key.
   const kids = await Promise.all(me.keys.map((key) => kidOf(key.public)));
-  const shares = await me.atVaults(record.keepers, needed(record), committed, (vault) =>
-    vault.release("ReleaseWrap", id, me.kid, committed.txId).then(
+  const shares = await me.atVaults(record.keepers, needed(record), submission, (vault) =>
+    vault.release("ReleaseWrap", record.id, me.kid, submission.txId).then(
       (share) => (kids.includes(share.recipientKid) ? share : lacking()),
       (error) => (hasCode(error, "CR-VLT-031") ? lacking() : Promise.reject(error)),
     ),
   );
   const dataKey = await fromShares(me, shares, (whole, key) => unwrap(whole, record, key));
   if (!dataKey) throw untrusted("what the vaults released does not fit together");
-  return { record, dataKey, committed, isLacking };
+  return { dataKey, isLacking };
 }
 
 /** The same for who hands the key on. @param {Caller} me @param {string} id @param {Purpose} purpose @param {string} [referral] */
@@ -115,18 +137,22 @@ export async function wrapsFor(me, { record, dataKey }, recipients) {
   return (await Promise.all(wrapping)).filter((it) => it !== undefined);
 }
 
-/** Wraps the key of a version that was just written to everyone who may read it, and to the custodians. @param {Caller} me @param {Keyed} written @param {Recipient[]} recipients */
-export async function handOut(me, written, recipients) {
-  const { record, dataKey } = written;
+/** The break-glass shares of a key. @param {Caller} me @param {Keyed} keyed @param {Custodian[]} custodians */
+export function custodySharesFor(me, { record, dataKey }, custodians) {
   const { channel } = me.gateway.transport;
-  const [custodians, wraps] = await Promise.all([
-    me.agreed.consent.custodians(record.id),
-    wrapsFor(me, written, recipients),
-  ]);
   const sealing = (custodians.length < NEEDED ? [] : custodians).map(async ({ org, share, key }) =>
     sealShare(dataKey, record, share, await verified(channel, await custodianId(org), key)),
   );
-  await storeWraps(me, { ...written, isNew: true }, [...wraps, ...(await Promise.all(sealing))]);
+  return Promise.all(sealing);
+}
+
+/** Wraps the key of a version that was just written to everyone who may read it, and to the custodians. @param {Caller} me @param {Keyed} written @param {Recipient[] | Promise<Recipient[]>} recipients */
+export async function handOut(me, written, recipients) {
+  const wraps = await Promise.all([
+    Promise.resolve(recipients).then((readers) => wrapsFor(me, written, readers)),
+    me.agreed.consent.custodians(written.record.id).then((custodians) => custodySharesFor(me, written, custodians)),
+  ]);
+  await storeWraps(me, { ...written, isNew: true }, wraps.flat());
 }
 
 /** Of a whole wrap each keeper gets a share; what is a share already goes to its keeper. @param {Caller} me @param {Keyed & { isNew?: boolean }} opened @param {Wrap[]} wraps @param {string} [referral] */

@@ -7,11 +7,11 @@ import { attempt } from "../wire/patience.js";
 import { openMany } from "./batches.js";
 import { mendCard, storeCard, withCards } from "./cards.js";
 import { deleteWraps, sealChart } from "./chart.js";
-import { decrypted, sealedOf } from "./contents.js";
+import { decrypted } from "./contents.js";
 import { all } from "./contracts.js";
 import { deliver, deliverAside } from "./delivery.js";
 import { reclaimKeys, reclaimLinked, withEmergencyShares } from "./emergency.js";
-import { access, accessToShare, handOut, permitted } from "./keepers.js";
+import { accessToRead, accessToShare, handOut, permitted } from "./keepers.js";
 import { readableHere } from "./listing.js";
 import { ABSENT, STATE, unlessAbsent } from "./refusals.js";
 import { storeRecord } from "./storing.js";
@@ -114,8 +114,8 @@ export class Records {
   /** @param {string} id @param {Purpose} purpose */
   async #openHere(id, purpose) {
     if (purpose === "ETREAT") return this.#inEmergency(id);
-    const { record, dataKey, committed } = await this.#mended(id, purpose);
-    const content = await decrypted(dataKey, record, await sealedOf(this.#me, record));
+    const { record, dataKey, committed, sealed } = await this.#mended(id, purpose);
+    const content = await decrypted(dataKey, record, await sealed);
     return { record, content, txId: committed.txId };
   }
 
@@ -162,7 +162,7 @@ export class Records {
 
   /** A patient who opens a record stores again what a keeper has missed; a failure leaves it to the next time. @param {string} id @param {Purpose} purpose */
   async #mended(id, purpose) {
-    const opened = await access(this.#me, id, purpose);
+    const opened = await accessToRead(this.#me, id, purpose);
     const mend = async (/** @type {Caller} */ me) => {
       const record = await me.agreed.records.get(id, purpose);
       if (record.dataKey !== opened.record.dataKey) return;

@@ -9,7 +9,7 @@ export const LIMIT = "CR-CC-060";
 export const WRONG_CHANNEL = "CR-CC-011";
 const FUNDS = "CR-CC-062";
 /** What a peer of an older release says of a newer function. */
-const NO_SUCH_FUNCTION = "CR-CC-001";
+export const NO_SUCH_FUNCTION = "CR-CC-001";
 
 /** For `catch`: nothing if the peer does not know the function. @param {unknown} error @returns {Promise<undefined>} */
 export const unlessOlderPeer = async (error) => (hasCode(error, NO_SUCH_FUNCTION) ? undefined : Promise.reject(error));

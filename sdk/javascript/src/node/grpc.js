@@ -54,7 +54,7 @@ export function direct(channel, peers, tls) {
     channel,
     peers: Object.fromEntries(Object.entries(vaults).map(([org, { address }]) => [org, address])),
     now: Date.now,
-    async call(org, method, messages) {
+    async call(org, method, messages, headers) {
       const done = new AbortController();
       // A call and its probes share one connection, so that a probe says whether that call can be answered.
       /** @type {Map<Peer, ClientHttp2Session>} */
@@ -62,7 +62,7 @@ export function direct(channel, peers, tls) {
       const send = (/** @type {Peer} */ peer, /** @type {string} */ path, /** @type {Bytes[]} */ body) => {
         const session = used.get(peer) ?? sessionOf(peer);
         used.set(peer, session);
-        return exchange(session, path, body, done.signal);
+        return exchange(session, path, body, done.signal, headers);
       };
       return inTurn(
         peersOf(org),
@@ -97,9 +97,9 @@ function dial({ address, dialled = address, serverName, ca }, tls) {
   return session;
 }
 
-/** @param {ClientHttp2Session} session @param {string} method */
-const begin = (session, method) =>
-  session.request({ ":method": "POST", ":path": method, "content-type": "application/grpc", te: "trailers" });
+/** @param {ClientHttp2Session} session @param {string} method @param {Record<string, string>} [more] headers */
+const begin = (session, method, more) =>
+  session.request({ ...more, ":method": "POST", ":path": method, "content-type": "application/grpc", te: "trailers" });
 
 /** On a connection of its own, which ends with it. @param {ClientHttp2Session} session @param {string} method @param {Bytes} message @param {AbortSignal} signal */
 async function* messagesOf(session, method, message, signal) {
@@ -128,10 +128,11 @@ async function* messagesOf(session, method, message, signal) {
 /**
  * @param {ClientHttp2Session} session @param {string} method @param {Bytes[]} messages
  * @param {AbortSignal} overtaken once another peer has answered, the call keeps no program alive
+ * @param {Record<string, string>} [more] headers of the request
  * @returns {Promise<Answer>}
  */
-function exchange(session, method, messages, overtaken) {
-  const request = begin(session, method);
+function exchange(session, method, messages, overtaken, more) {
+  const request = begin(session, method, more);
   const timer = setTimeout(() => session.destroy(new Error("no answer in time")), CALL_MS_MAX);
   const release = () => timer.unref();
   overtaken.addEventListener("abort", release);

@@ -87,9 +87,10 @@ export async function correct(me, approved, id, content) {
       "the record is FHIR JSON and the correction is not, so its entries would disappear from the chart",
       "sign a corrected FHIR file, or withdraw the record",
     );
-  const [readers, version] = [await me.agreed.consent.recipientsOf(id), record.version + 1];
+  const [{ consent }, version] = [me.agreed, record.version + 1];
+  const [readers, custodians] = await Promise.all([consent.recipientsOf(id), consent.custodians(id)]);
   // On the office's version, a title that the patient set would pass for the hospital's.
-  const draft = { dataKey: random(DATA_KEY_BYTES), content, card: byPatient ? undefined : card, readers };
+  const draft = { dataKey: random(DATA_KEY_BYTES), content, card: byPatient ? undefined : card, readers, custodians };
   await storeVersion(me, { id, version }, draft, ["records:AddVersion", { version }]);
   return true;
 }

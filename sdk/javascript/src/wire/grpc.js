@@ -10,7 +10,7 @@ import { Message, malformed } from "./protobuf.js";
  * @typedef {object} Transport
  * @property {string} channel
  * @property {Record<string, string>} peers by MSP id, the address by which each peer's vault is known
- * @property {(org: string, method: string, messages: Bytes[]) => Promise<Answer>} call
+ * @property {(org: string, method: string, messages: Bytes[], headers?: Record<string, string>) => Promise<Answer>} call
  * @property {(org: string, method: string, message: Bytes, signal: AbortSignal) => AsyncIterable<Bytes>} [stream] where answers can come one by one
  * @property {import("../endorsement/roots.js").TrustRoots} [roots] where the way leads through a portal: whose signatures count
  * @property {() => { channel: string, members: string[] }[]} [circles] those of the caller's organisation, if this is the main channel
@@ -20,6 +20,8 @@ import { Message, malformed } from "./protobuf.js";
 
 /** For one call, whatever it carries. */
 export const CALL_MS_MAX = 60_000;
+/** On a vault request, the transaction to wait for. On an error, it says that the vault's peer had that transaction. */
+export const AFTER = "carecord-after";
 const HEAD_BYTES = 5;
 const CLASSES = `OK CANCELLED UNKNOWN INVALID_ARGUMENT DEADLINE_EXCEEDED NOT_FOUND ALREADY_EXISTS PERMISSION_DENIED
   RESOURCE_EXHAUSTED FAILED_PRECONDITION ABORTED OUT_OF_RANGE UNIMPLEMENTED INTERNAL UNAVAILABLE DATA_LOSS
@@ -36,6 +38,12 @@ const CODED = /^(CR-[A-Z]+-\d+) (.*)$/s;
 const VAULT_BUSY = "CR-VLT-014";
 /** What a gateway says while one endorser is a block behind. */
 const ENDORSERS_DIFFER = "ProposalResponsePayloads do not match";
+
+/** @type {WeakSet<Error>} */
+const afterCommit = new WeakSet();
+
+/** Whether a vault's error came with the header `AFTER`. @param {Error} error */
+export const isAfterCommit = (error) => afterCommit.has(error);
 
 /** @param {Bytes[]} messages */
 export const inFrames = (messages) =>
@@ -66,7 +74,9 @@ export function checked(answer) {
   if (kind === "OK") return answer;
   const details = new Message(unbase64(headers["grpc-status-details-bin"] ?? "")).messages(3);
   const texts = [...details.map((detail) => detail.at(2).text(3)), decodeURIComponent(headers["grpc-message"] ?? kind)];
-  throw failure(kind, texts, headers["grpc-retry-pushback-ms"]);
+  const error = failure(kind, texts, headers["grpc-retry-pushback-ms"]);
+  if (AFTER in headers) afterCommit.add(error);
+  throw error;
 }
 
 /** @param {string} kind @param {string[]} texts what each node behind the gateway said, then the gateway @param {string} [pushback] */

@@ -5,6 +5,8 @@ import { after, CarecordError, untrusted } from "../error.js";
 const PAUSES_MS = [25, 1000];
 /** Once enough have answered, the others are waited for so long. */
 const LAST_PATIENCE_MS = 1000;
+/** A browser opens six connections to a host. */
+const CALLS_AT_ONCE = 6;
 
 /** @param {number} ms @returns {Promise<void>} */
 export const pause = (ms) => new Promise((done) => setTimeout(done, ms));
@@ -61,6 +63,12 @@ export function enough(calls, needed) {
   });
 }
 
+/** For work that is awaited later, or never if an earlier step fails. @template T @param {Promise<T>} work */
+export function started(work) {
+  work.catch(() => {});
+  return work;
+}
+
 /** What a call answers, or nothing. @template T @param {() => Promise<T>} call @returns {Promise<T | undefined>} */
 export async function attempt(call) {
   try {
@@ -68,4 +76,23 @@ export async function attempt(call) {
   } catch {
     return undefined;
   }
+}
+
+/**
+ * The results of `work` for all items, in their order. No further item is started after a failure.
+ * @template T, R @param {T[]} items @param {(item: T, at: number) => Promise<R>} work @returns {Promise<R[]>}
+ */
+export async function limited(items, work) {
+  /** @type {R[]} */
+  const results = [];
+  let next = 0;
+  const worker = async () => {
+    for (let at = next++; at < items.length; at = next++) results[at] = await work(items[at], at);
+  };
+  try {
+    await Promise.all(Array.from({ length: CALLS_AT_ONCE }, worker));
+  } finally {
+    next = items.length;
+  }
+  return results;
 }

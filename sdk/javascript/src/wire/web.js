@@ -20,8 +20,8 @@ export function relayed(address, { channel, peers, now }, send = fetched) {
     channel,
     peers,
     now: () => Date.now() + ahead,
-    async call(org, method, messages) {
-      const headers = { "content-type": "application/grpc-web+proto" };
+    async call(org, method, messages, more) {
+      const headers = { ...more, "content-type": "application/grpc-web+proto" };
       const all = frames(
         await send(`${address}/relay/${org}${method}`, { method: "POST", headers, body: inFrames(messages) }),
       );
