@@ -17,11 +17,11 @@ const PATIENTS_AT_ONCE = 8;
 /** Most patients whose names are read for one view of the list. */
 const NEW_PATIENTS_MAX = 200;
 
-/** @param {Session} me @param {string} patient @param {Health} [health] none without access @param {Purpose} [purpose] */
-export async function identityOf(me, patient, health, purpose = health?.purpose ?? me.purpose) {
+/** @param {Session} me @param {string} patient @param {Health} [health] none without access @param {Purpose} [purpose] @param {Promise<PatientConfirmation[]>} [confirming] if already asked for */
+export async function identityOf(me, patient, health, purpose = health?.purpose ?? me.purpose, confirming = undefined) {
   if (!health?.records.length) return identityFrom(me, patient, { ...UNREAD, isIncomplete: false });
   // The chart must open even if this fails. The warnings then say so.
-  const known = await confirmationsOf(me.person, [patient])
+  const known = await (confirming ?? confirmationsOf(me.person, [patient]))
     .then((confirmations) => read(me, health.records, confirmations, purpose, health.contents))
     .catch(() => undefined);
   const [evidence, { name, birthDate }] = [known?.evidence ?? UNREAD, health.chart.patient];

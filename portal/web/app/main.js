@@ -3,7 +3,7 @@
 import { filled, h, landmark } from "./dom.js";
 import { clearMissingHomes, incompleteNotice } from "./missing-homes.js";
 import { unlessOutage } from "./outage.js";
-import { outagePage, PUBLIC, preload, routesOf } from "./routes.js";
+import { outagePage, PUBLIC, preload, preloadWorkspace, routesOf } from "./routes.js";
 import { notice, showConnection, showFooter, showHeader } from "./shell.js";
 import { t } from "./texts.js";
 import { told } from "./trouble.js";
@@ -63,6 +63,7 @@ async function pageOf([name, ...parts], turn) {
         () => askedForToken.delete(me),
       );
     }
+    if (me.role === "practitioner" && !name) preloadWorkspace();
     if (globalThis.Notification?.permission === "granted")
       import("./notifications.js").then(({ watch }) => watch(me)).catch(() => {});
     return page;

@@ -131,3 +131,7 @@ export const preloadChart = () =>
     import("./health/model.js"),
     import("./pages/patient/attention.js"),
   ]);
+
+/** The same for a clinician, while they look for a patient. */
+export const preloadWorkspace = () =>
+  Promise.allSettled([BY_ROLE.practitioner.patient.load(), import("./health/model.js")]);

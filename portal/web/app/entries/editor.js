@@ -16,16 +16,26 @@ import { correctionOf, sign } from "./signing.js";
 /** @import { Entry } from "../health/model.js" */
 /** @import { Draft } from "./drafts.js" */
 
-/** @param {Health} health @param {boolean} isWholeChart */
-export async function editor(health, isWholeChart) {
+/** Loads the drafts and asks for the right to write. Returns the editor's warnings. @param {Health["me"]} me @param {string} patient */
+export const prepareEditor = (me, patient) =>
+  Promise.all([
+    Drafts.of(me, patient)
+      .load()
+      .then(
+        () => undefined,
+        () => callout("warn", t("Your saved drafts could not be loaded.")),
+      ),
+    me.contracts.consent.recipients(patient, []).then(
+      () => undefined,
+      (error) =>
+        error.code === "CR-CC-030" &&
+        callout("warn", t("You may not write in this chart at present. You can only keep a draft.")),
+    ),
+  ]);
+
+/** @param {Health} health @param {boolean} isWholeChart @param {Awaited<ReturnType<typeof prepareEditor>>} warnings */
+export function editor(health, isWholeChart, warnings) {
   const drafts = Drafts.of(health.me, health.patient);
-  const failure = await drafts.load().catch(() => callout("warn", t("Your saved drafts could not be loaded.")));
-  const refusal = await health.me.contracts.consent.recipients(health.patient, []).then(
-    () => undefined,
-    (error) =>
-      error.code === "CR-CC-030" &&
-      callout("warn", t("You may not write in this chart at present. You can only keep a draft.")),
-  );
   const started = Object.keys(drafts.all).filter((it) => drafts.all[it]);
   const keys = [...new Set([...Object.keys(KINDS), ...started])];
   const first = keys.find((it) => it === drafts.open) ?? started[0] ?? keys[0];
@@ -41,7 +51,7 @@ export async function editor(health, isWholeChart) {
     return filled(place, entryForm(health, drafts, key, isWholeChart));
   };
   kinds.addEventListener("change", (event) => show(/** @type {HTMLSelectElement} */ (event.target).value));
-  return panel({ icon: "edit", title: t("Write in the chart") }, failure ?? undefined, refusal, kinds, show(first));
+  return panel({ icon: "edit", title: t("Write in the chart") }, ...warnings, kinds, show(first));
 }
 
 /** @param {string} key @param {Draft} [draft] */

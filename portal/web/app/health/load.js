@@ -1,5 +1,6 @@
 // Builds a patient's chart in the browser from all the records that the caller may open.
 
+import { started } from "../../../../sdk/javascript/src/wire/patience.js";
 import { chartOf, isDocument, learnNames, PROFILE, sorted, titleOf } from "../chart.js";
 import { all, CONTENT_BYTES_MAX, readableHere } from "../sdk.js";
 import { readCache, versionOf, writeCache } from "./cache.js";
@@ -15,6 +16,7 @@ import { recheckLater, titlesRevision } from "./titles.js";
 /** @import { Opened } from "./contents.js" */
 /** @typedef {{ records: Listed[], contents: Map<string, Opened> }} Loaded */
 /** @typedef {Loaded & Pick<Health, "me" | "patient" | "purpose">} Reading */
+/** @typedef {(records: Listed[]) => void} OnListed is told which of another patient's records are being opened */
 /**
  * @typedef {object} Health
  * @property {Session} me
@@ -39,9 +41,9 @@ const ownRecords = new WeakMap();
 /** The own chart that was built last, and what it was built from. @type {WeakMap<Session, { from: string, chart: Chart }>} */
 const ownChart = new WeakMap();
 
-/** @param {Session} me @param {string} patient @param {Purpose} [purpose] @returns {Promise<Health>} */
-export async function healthOf(me, patient, purpose = me.purpose) {
-  if (patient !== me.id) return built({ me, patient, purpose, ...(await loadOthers(me, patient, purpose)) });
+/** @param {Session} me @param {string} patient @param {Purpose} [purpose] @param {OnListed} [onListed] @returns {Promise<Health>} */
+export async function healthOf(me, patient, purpose = me.purpose, onListed = undefined) {
+  if (patient !== me.id) return healthOfOther(me, patient, purpose, onListed);
   // The first page decrypts the snapshot while it waits for the ledger's list.
   const snapshot = ownChart.has(me) ? undefined : readSnapshot(me);
   const loaded = { me, patient, purpose, ...(await loadOwn(me)) };
@@ -120,14 +122,20 @@ async function loadOwn(me) {
   return { records, contents };
 }
 
-/** @param {Session} me @param {string} patient @param {Purpose} purpose @returns {Promise<Loaded>} */
-async function loadOthers(me, patient, purpose) {
+/** @param {Session} me @param {string} patient @param {Purpose} purpose @param {OnListed} [onListed] */
+async function healthOfOther(me, patient, purpose, onListed) {
+  started(modelCode());
   // Emergency keys open contents only, so those records have no titles.
   const records =
     purpose === "ETREAT"
       ? sorted(await me.person.forPatient(patient, (it) => readableHere(it, [patient], purpose)))
       : await chartOf(me, patient);
-  return { records, contents: await contentsOf(me, withinLimits(records, purpose), purpose) };
+  const wanted = withinLimits(records, purpose);
+  const opening = Promise.all([contentsOf(me, wanted, purpose), prepareModel({ me, patient, purpose }, wanted)]);
+  onListed?.(wanted);
+  const [contents, build] = await opening;
+  const reading = { me, patient, purpose, records, contents };
+  return healthFrom(reading, await build(reading));
 }
 
 /** A health credential only repeats another record. @param {Listed} record */
@@ -155,14 +163,21 @@ function withinLimits(records, purpose) {
 const built = async (reading) => healthFrom(reading, await modelOf(reading));
 
 /** @param {Reading} reading */
-async function modelOf({ me, patient, purpose, records, contents }) {
-  const [{ chartInput }, { chartFrom }] = await Promise.all([import("../sdk/care.js"), import("./model.js")]);
-  const opened = records.filter((it) => contents.has(it.id)).map((record) => ({ record, ...contents.get(record.id) }));
-  const titles = new Map(records.map((it) => [it.id, titleOf(it)]));
-  return chartFrom(await chartInput(me.person, patient, opened, purpose), {
-    organisation: me.organisation,
-    record: (id) => titles.get(id),
-  });
+const modelOf = async (reading) => (await prepareModel(reading, []))(reading);
+
+const modelCode = () => Promise.all([import("../sdk/care.js"), import("./model.js")]);
+
+/** Starts what needs no contents, and returns the rest. @param {Omit<Reading, keyof Loaded>} reader @param {Listed[]} wanted */
+async function prepareModel({ me, patient, purpose }, wanted) {
+  const [{ prepareInput }, { chartFrom }] = await modelCode();
+  const inputOf = prepareInput(me.person, patient, wanted, purpose);
+  return async (/** @type {Loaded} */ { records, contents }) => {
+    const opened = records
+      .filter((it) => contents.has(it.id))
+      .map((record) => ({ record, ...contents.get(record.id) }));
+    const titles = new Map(records.map((it) => [it.id, titleOf(it)]));
+    return chartFrom(await inputOf(opened), { organisation: me.organisation, record: (id) => titles.get(id) });
+  };
 }
 
 /** @param {Reading} reading @param {Chart} chart @returns {Health} */

@@ -25,6 +25,7 @@ import { NAME_CHARACTERS_MAX, recordIdOf, verifiedDetails } from "./details.js";
  * @property {(records: Listed[]) => Promise<Map<string, { content?: Bytes }>>} open
  * @property {Map<string, { content?: Bytes }>} [opened] records that are open already; only these count without a card
  */
+/** @typedef {Pick<Reader, "person" | "purpose">} Asker */
 
 /** Most patients in one query, as the contract has it. */
 const PATIENTS_AT_ONCE = 100;
@@ -34,6 +35,9 @@ const UNTITLED_BYTES_MAX = 1 << 20;
 const REGISTRATION_TYPES = "Patient Organization Practitioner PractitionerRole RelatedPerson Location Endpoint".split(
   " ",
 );
+
+/** The author of a record's version never changes, so a confirmed one is remembered. @type {WeakMap<Person, Map<string, Promise<boolean>>>} */
+const authorChecks = new WeakMap();
 
 /** @param {Person} person @param {string[]} patients */
 export async function confirmationsOf(person, patients) {
@@ -53,9 +57,7 @@ export async function evidenceOf(reader, chart, confirmations) {
   const records = chart.filter((it) => it.status === "active").sort((a, b) => b.created - a.created);
   const ids = confirmations.map((it) => it.commitment && recordIdOf(it.commitment));
   const mayRegister = (/** @type {Listed} */ it) =>
-    it.card
-      ? it.card.kind === "patient" && !it.retitled
-      : reader.opened?.get(it.id)?.content && it.size <= UNTITLED_BYTES_MAX;
+    it.card ? isRegistration(it) : reader.opened?.get(it.id)?.content && it.size <= UNTITLED_BYTES_MAX;
   const wanted = records.filter((it) => ids.includes(it.id) || mayRegister(it));
   const contents = await reader.open(wanted);
   const isIncomplete = wanted.some((it) => (it.card || ids.includes(it.id)) && !contents.get(it.id)?.content);
@@ -70,8 +72,7 @@ export async function evidenceOf(reader, chart, confirmations) {
   for (const record of wanted.filter(mayRegister)) {
     const source = registrationIn(record, contents.get(record.id)?.content);
     if (!source) continue;
-    if (!(await reader.person.forPatient(record.owner, (person) => isByClinician({ ...reader, person }, record))))
-      evidence.claimed ??= { ...source, recordNumber: undefined };
+    if (!(await checkAuthor(reader, record))) evidence.claimed ??= { ...source, recordNumber: undefined };
     else if (!evidence.withdrawn.includes(record.org)) evidence.confirmed.push({ ...source, org: record.org });
   }
   return evidence;
@@ -83,7 +84,28 @@ function profileIn(records) {
   return profile?.card && { name: profile.card.title, birthDate: profile.card.date, record: profile.id };
 }
 
-/** Whether a clinician of the record's hospital wrote its current version. @param {Reader} reader @param {Listed} record */
+/** @param {Listed} record */
+const isRegistration = ({ card, retitled }) => card?.kind === "patient" && !retitled;
+
+/** Starts the checks of `evidenceOf` that need no content. @param {Asker} reader @param {Listed[]} chart with cards */
+export function checkAuthors(reader, chart) {
+  for (const record of chart.filter(isRegistration)) checkAuthor(reader, record);
+}
+
+/** @param {Asker} reader @param {Listed} record */
+function checkAuthor({ person, purpose }, record) {
+  /** @type {Map<string, Promise<boolean>>} */
+  const checks = authorChecks.get(person) ?? new Map();
+  const key = [record.owner, record.org, record.id, record.version, record.commitment].join();
+  const check =
+    checks.get(key) ?? person.forPatient(record.owner, (it) => isByClinician({ person: it, purpose }, record));
+  authorChecks.set(person, checks.set(key, check));
+  const forget = () => checks.delete(key);
+  check.then((holds) => holds || forget(), forget);
+  return check;
+}
+
+/** Whether a clinician of the record's hospital wrote its current version. @param {Asker} reader @param {Listed} record */
 async function isByClinician({ person, purpose }, record) {
   if (record.author === record.owner) return false;
   const current = (await person.crossChecked.records.history(record.id, purpose)).at(-1);

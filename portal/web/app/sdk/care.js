@@ -1,1 +1,2 @@
 export * from "../../../../sdk/javascript/src/care/index.js";
+export { prepareInput } from "../../../../sdk/javascript/src/care/input.js";

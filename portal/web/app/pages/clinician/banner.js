@@ -12,7 +12,7 @@ import { said } from "../../words.js";
 
 /** @import { Child } from "../../dom.js" */
 /** @import { Health } from "../../health/load.js" */
-/** @import { Purpose } from "../../model.js" */
+/** @import { PatientConfirmation, Purpose } from "../../model.js" */
 /** @import { Session } from "../../session.js" */
 
 /** Further allergies are counted, so that the banner leaves room for the chart. */
@@ -20,10 +20,10 @@ const ALLERGIES_SHOWN = 4;
 const KIN_SHOWN = 2;
 const SEXES = { female: t("Female"), male: t("Male"), other: t("Other sex") };
 
-/** @param {Health} health @param {boolean} mayRead whether the caller has access to the clinical records */
-export async function bannerOf(health, mayRead) {
+/** @param {Health} health @param {boolean} mayRead whether the caller has access to the clinical records @param {Promise<PatientConfirmation[]>} [confirming] if already asked for */
+export async function bannerOf(health, mayRead, confirming) {
   const { me, patient, chart, purpose } = health;
-  const identity = await identityOf(me, patient, health, purpose);
+  const identity = await identityOf(me, patient, health, purpose, confirming);
   const { deceased, gender } = chart.patient;
   const sex = Object.hasOwn(SEXES, gender ?? "") ? said(SEXES, gender) : mayRead && t("Sex not recorded");
   const kin = chart.kin.slice(0, KIN_SHOWN).map(apart).join("; ");

@@ -1,15 +1,17 @@
 // A clinician's workspace for one patient: the chart on one side, and the editor on the other.
 
+import { started } from "../../../../../sdk/javascript/src/wire/patience.js";
 import { addForm, isDocument, timeline } from "../../chart.js";
 import { accountOf, closureNotice } from "../../closure.js";
 import { h } from "../../dom.js";
-import { editor, entryActions } from "../../entries/editor.js";
+import { editor, entryActions, prepareEditor } from "../../entries/editor.js";
 import { button } from "../../forms.js";
 import { healthOf } from "../../health/load.js";
 import { section, topicLinks } from "../../health/sections.js";
+import { checkAuthors, confirmationsOf } from "../../identity/evidence.js";
 import { actions, buttonLink, callout, empty, folded, link } from "../../parts.js";
 import { referralForm } from "../../referrals.js";
-import { all, randomId } from "../../sdk.js";
+import { all, grantsFrom, randomId } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { t } from "../../texts.js";
 import { bannerOf } from "./banner.js";
@@ -25,23 +27,23 @@ const MONTH_SECONDS = 30 * 86_400;
 export async function page(me, patient, part = "") {
   const topic = part === "refer" ? "" : part;
   const { identity, research } = me.contracts;
+  const loading = healthOf(me, patient, me.purpose, (records) => checkAuthors(me, records));
+  const [confirming, editing] = [started(confirmationsOf(me.person, [patient])), prepareEditor(me, patient)];
   const [health, grants, studies, account] = await Promise.all([
-    healthOf(me, patient),
-    me.person.forPatient(patient, (it) => all(it.contracts.consent.listForMe)),
+    loading,
+    me.person.forPatient(patient, (it) => grantsFrom(it, patient)),
     all(research.list),
     accountOf(me, patient),
     identity.get(patient),
     me.learnNames(),
   ]);
   if (account?.duplicateOf) return { title: t("Duplicate account"), content: [closureNotice(account, "#/patient")] };
-  const own = grants.filter((it) => it.patient === patient && it.effect === "permit");
+  const own = grants.filter((it) => it.effect === "permit");
   const reading = own.filter((it) => it.purposes.includes("TREAT") && it.verbs.includes("read") && it.from <= me.now());
   const mayRead = health.records.some(isDocument) || reading.some((it) => !isSelection(it));
   const isPartial = mayRead && reading.length > 0 && reading.every(isSelection);
-  const [{ title, banner, warnings }, writing] = await Promise.all([
-    bannerOf(health, mayRead),
-    editor(health, mayRead && !isPartial),
-  ]);
+  const { title, banner, warnings } = await bannerOf(health, mayRead, confirming);
+  const writing = editor(health, mayRead && !isPartial, await editing);
   const open = studies.filter((it) => it.status === "approved" && me.now() < it.until);
   const chart = [
     closureNotice(account, "#/patient"),
