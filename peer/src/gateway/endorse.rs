@@ -57,7 +57,7 @@ struct Collecting<'a> {
     peer: &'a Arc<Peer>,
     channel: Option<Arc<Channel>>,
     signed: &'a SignedProposal,
-    opened: &'a Opened,
+    opened: &'a Arc<Opened>,
     endorsers: Vec<Endorser>,
     /// Whether the client has chosen them.
     at_most: bool,
@@ -79,8 +79,9 @@ pub(super) async fn endorse(
         let text = "the proposed transaction must contain a signed proposal";
         return Err(Status::invalid_argument(text));
     }
-    let opened =
-        Opened::open(&signed).map_err(|error| Status::invalid_argument(error.to_string()))?;
+    let opened = Opened::open(&signed)
+        .map(Arc::new)
+        .map_err(|error| Status::invalid_argument(error.to_string()))?;
     peer.refuse_unopened(opened.channel_id())?;
     readiness::require(peer, opened.channel_id(), &opened.chaincode).await?;
     let channel = peer.channel(opened.channel_id());
@@ -309,7 +310,8 @@ impl Collecting<'_> {
     }
 
     async fn propose(&self, peer: PeerIndex) -> Answer {
-        (peer, self.endorsers[peer].propose(self.peer, self.signed, Purpose::Endorse).await)
+        let (endorser, opened) = (&self.endorsers[peer], Some(self.opened));
+        (peer, endorser.propose(self.peer, self.signed, opened, Purpose::Endorse).await)
     }
 
     fn detail(&self, peer: PeerIndex, failure: &Failure) -> ErrorDetail {

@@ -88,17 +88,7 @@ impl Endorser {
     }
 
     /// Has a proposal processed, within the time for one endorsement.
-    pub(super) fn propose(
-        &self,
-        peer: &Peer,
-        signed: &SignedProposal,
-        purpose: Purpose,
-    ) -> impl Future<Output = Result<ProposalResponse, Failure>> {
-        self.propose_opened(peer, signed, None, purpose)
-    }
-
-    /// The same for a caller that may have `opened` it. This peer's endorser then does not hash it again.
-    pub(super) async fn propose_opened(
+    pub(super) async fn propose(
         &self,
         peer: &Peer,
         signed: &SignedProposal,

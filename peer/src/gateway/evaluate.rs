@@ -78,7 +78,8 @@ async fn ask(
     let mut last = Code::Unavailable;
     let mut asking = InTurn::new((0..candidates.len()).map(|at| {
         let endorser = &candidates[at];
-        let call = async move { (at, endorser.propose(peer, signed, Purpose::Evaluate).await) };
+        let call =
+            async move { (at, endorser.propose(peer, signed, None, Purpose::Evaluate).await) };
         (call, endorser.silence())
     }));
     while let Some((at, answer)) = asking.next().await {
