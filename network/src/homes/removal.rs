@@ -31,7 +31,7 @@ pub(crate) async fn refuse_lost_records(
         return Ok(());
     }
     let main = Main { session, name: &current.channel };
-    let unchecked = "nothing was submitted, because it is unknown whether records would be lost. `carecord org submit --force` skips this check";
+    let unchecked = "nothing was submitted, because it is unknown whether records would be lost. `carecord org submit --allow-record-loss` skips this check";
     let remedy = remedy(main, &leaving, &staying).await.map_err(|it| it.hint(unchecked))?;
     let Some(remedy) = remedy else { return Ok(()) };
     let cause = format!(
@@ -39,7 +39,7 @@ pub(crate) async fn refuse_lost_records(
         main.names_of(&leaving)
     );
     Err(Failure::new(Code::ConfigDangerous, cause).hint(format!(
-        "nothing was submitted. First {remedy}. `carecord org submit --force` gives these records up"
+        "nothing was submitted. First {remedy}. `carecord org submit --allow-record-loss` gives these records up"
     )))
 }
 

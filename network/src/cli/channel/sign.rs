@@ -51,6 +51,9 @@ pub(in crate::cli) struct Submit {
     /// Submit even if the update would lock a member out.
     #[arg(long)]
     force: bool,
+    /// Remove an organisation even if some records then have too few key-share holders to open.
+    #[arg(long)]
+    allow_record_loss: bool,
     /// Seconds to wait until every running node of the channel has applied the update.
     #[arg(long, default_value_t = 30, value_name = "SECONDS")]
     timeout: u64,
@@ -113,7 +116,7 @@ impl Submit {
             configuring::envelope(&proposal.channel, signer.as_ref(), update, signatures)?;
         let own = configuring::signer_of(user);
         configuring::refuse_dangers(&current, &envelope, &own, self.force)?;
-        if !self.force {
+        if !self.allow_record_loss {
             Box::pin(crate::homes::refuse_lost_records(&session, &current, &envelope)).await?;
         }
         let changes = effect(&current, &proposal).unwrap_or_default();

@@ -19,8 +19,12 @@ fn a_latecomer_joins_with_a_file_older_than_the_configuration_and_its_card_is_re
     hosts.run("B", "record add B.card --as bob");
     hosts.run("B", "org leave --out u.update");
     hosts.run("B", "org approve u.update --out early.B");
-    hosts.refuses("A", "org submit u.update early.B", &["CR-CFG-004", "move the patients of B"]);
-    hosts.carry(&["A", "B"], "--force");
+    hosts.refuses(
+        "A",
+        "org submit u.update early.B --force",
+        &["CR-CFG-004", "move the patients of B"],
+    );
+    hosts.carry(&["A", "B"], "--force --allow-record-loss");
     hosts.refuses(
         "A",
         "org invite B.card --out u.update",

@@ -31,12 +31,12 @@ const ENDORSERS: [(&[&str], bool); 5] = [
     (&["A", "D"], true),
     (&["A", "E"], true),
 ];
-/// The removal is forced, because a record on the main channel may have its key shares at A and B.
+/// A record on the main channel may have its key shares at A and B.
 const HOSPITAL_LEAVES: &str = "org leave --as Admin@A --out a.update => CR-CFG-004
     org suspend A --as Admin@C --out a.update
     org approve a.update --as Admin@D --out a.d
     org approve a.update --as Admin@E --out a.e
-    org submit a.update a.d a.e --as Admin@C --force
+    org submit a.update a.d a.e --as Admin@C --allow-record-loss
     home list => +moved";
 
 pub(in crate::checks::privacy) async fn check(context: &Context) -> Outcome<Finding> {
