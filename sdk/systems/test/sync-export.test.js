@@ -123,21 +123,20 @@ test("all pages of a manifest are read, and its deletions need no confirmation",
 test("later exports ask only for changes, and a full one follows if that is refused", async (t) => {
   const { server, answers, output, line, names, missing } = await exporting(t);
   const [usual, asked, transactionTime] = [server.mischief, [], "2026-03-10T02:00:00Z"];
-  const [third, checked] = [Promise.withResolvers(), Promise.withResolvers()];
-  server.mischief = (url, request) => {
-    if (!url.pathname.endsWith("export") || asked.push(url.searchParams.get("_since")) !== 3)
-      return usual(url, request);
-    third.resolve();
-    return checked.promise;
-  };
+  let answerThird;
+  const third = new Promise((resolve) => {
+    answerThird = resolve;
+  });
+  server.mischief = (url, request) =>
+    url.pathname.endsWith("export") && asked.push(url.searchParams.get("_since")) === 3 ? third : usual(url, request);
   const changes = { output: [{ url: `${server.url}/changed` }], deleted: [{ url: `${server.url}/deleted` }] };
   answers.job = () => [200, { transactionTime, ...(asked.at(-1) ? changes : { output: output() }) }];
   answers.changed = () => [200, CONDITION];
   answers.deleted = () => [200, DELETION];
   t.after(net.start(...line(), "--via", "bulk", "--every", "1").kill);
-  await third.promise;
+  while (asked.length < 3) await setTimeout(50);
   assert.deepEqual([await names(), await missing()], [["Condition/d", ...WITHOUT_C], []]);
-  checked.resolve([400]);
+  answerThird([400]);
   while (asked.length < 4) await setTimeout(50);
   assert.deepEqual(asked.slice(0, 4), [null, "2026-03-10T01:59:30Z", "2026-03-10T01:59:30Z", null]);
 });

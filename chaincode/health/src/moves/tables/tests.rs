@@ -29,6 +29,7 @@ const STAYING: &[&str] = &[
     "claimauthlimits claimauthof claimpayees claimremittance claimoverpaid claimrefund claimauthend",
     "claimrules claimlimits claimprices",
     // Appointments belong to a pool.
+    "apcheckpoint",
     "apqual approfile apslot apcalendar apfree apoffer apoffering aprequest apmine apwait apmatch",
     "apagenda apload apmet apconduct appool apbatch apdemand apsupply apresult",
     "apreserved apreservedday apdeposit",
