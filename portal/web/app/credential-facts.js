@@ -65,7 +65,8 @@ export const dayOrText = (written) =>
 /** @param {Json} resource */
 function resultOf({ valueQuantity, valueCodeableConcept, valueString, valueInteger }) {
   const { comparator, value, unit, code } = object(valueQuantity);
-  if (value !== undefined) return `${text(comparator)}${exactText(valueQuantity, "value")} ${text(unit ?? code)}`.trim();
+  if (value !== undefined)
+    return `${text(comparator)}${exactText(valueQuantity, "value")} ${text(unit ?? code)}`.trim();
   return said(RESULTS, concept(valueCodeableConcept)) || text(valueString ?? valueInteger);
 }
 

@@ -344,8 +344,8 @@ fn an_ending_on_the_main_channel_stops_mandates_and_requests_in_the_circle() {
 
 #[test]
 fn a_claims_flags_count_the_meter_and_the_encounters_of_the_main_channel() {
-    let Bank { town, patient, insurer, .. } = Bank::with(10_000);
-    let mut circle = Circle::of(Town { patient, insurer, ..town });
+    let Bank { town, admin_a, patient, insurer, .. } = Bank::with(10_000);
+    let mut circle = Circle::of(Town { admin_a, patient, insurer, ..town });
     let (doctor, patient, clerk) =
         (circle.town.author.clone(), circle.patient.clone(), circle.clerk.clone());
     let new = json!({"payee": doctor.id, "mode": "uni", "currency": "CARE", "rate": "1",
