@@ -6,7 +6,7 @@ import { CarecordError, invalid } from "../error.js";
 import { started } from "../wire/patience.js";
 import { unwrapBeginning } from "../wrap.js";
 import { accessing } from "./accessing.js";
-import { byKeepers, grouped, idsOf, ownerOf } from "./chart.js";
+import { grouped, idsOf, ownerOf } from "./chart.js";
 import { fromShares, needed } from "./keepers.js";
 import { ABSENT, unlessOlderPeer } from "./refusals.js";
 
@@ -65,7 +65,7 @@ async function cardsOf(me, records, purpose) {
  */
 async function browsed(me, patient, chart, purpose) {
   const fetch = async (/** @type {unknown} */ _, /** @type {Submission} */ submission) =>
-    (await Promise.all(byKeepers(await chart).map((alike) => released(me, alike, submission)))).flat();
+    (await Promise.all(byVaults(await chart).map((alike) => released(me, alike, submission)))).flat();
   const ifAny = async () => {
     if (!(await chart.catch(() => [])).length) throw invalid("no record has a title");
   };
@@ -73,9 +73,12 @@ async function browsed(me, patient, chart, purpose) {
   return (await chart).length ? (await access).fetched : [];
 }
 
+/** The order of the keepers only matters for storing shares. @param {Record[]} records */
+const byVaults = (records) => [...grouped(records, (it) => `${[...it.keepers].sort()}`).values()];
+
 /** Those that have a card. @param {Caller} me @param {Record[]} records of one channel */
 export async function carded(me, records) {
-  const finding = byKeepers(records).map((alike) =>
+  const finding = byVaults(records).map((alike) =>
     me.atVaults(alike[0].keepers, needed(alike[0]), undefined, (vault) => vault.findCards(idsOf(alike))),
   );
   const found = new Set((await Promise.all(finding)).flat(2));
