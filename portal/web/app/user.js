@@ -213,9 +213,10 @@ export class Session {
     return records;
   }
 
-  /** Forgets the titles and names of all other patients. @param {string[]} patients */
+  /** Forgets the titles and names of all other patients, after a list of all charts. @param {string[]} patients */
   forgetOthers(patients) {
     const current = new Set(patients);
+    this.#listed = performance.now();
     return this.#forgetUnless((owner) => current.has(owner));
   }
 
