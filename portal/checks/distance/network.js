@@ -3,10 +3,13 @@
 import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { pause } from "../../../sdk/javascript/src/wire/patience.js";
 import { commands } from "../../../sdk/javascript/test/network.js";
 
 const HOSTS = [1, 2, 3, 4];
 const HOME = ["Hospital1", "--witness", "Hospital2,Hospital3"];
+/** A witness can accept only once the proposal has reached it. */
+const [ACCEPT_TRIES, ACCEPT_PAUSE_MS] = [30, 1000];
 
 /** Returns a function that makes a sign-in link for the doctor. @param {string} program @param {string} root an empty directory @param {number} firstPort */
 export async function distantNetwork(program, root, firstPort) {
@@ -19,7 +22,12 @@ export async function distantNetwork(program, root, firstPort) {
   const cards = HOSTS.map((host) => `${host}.card`);
   const { words } = await at(1, "network", "draft", ...cards, "--channel", "care", "--out", "care.network");
   await Promise.all(HOSTS.map((host) => at(host, "network", "join", "care.network", "--words", words)));
-  await Promise.all([at(1, "home", "create", ...HOME), ...[2, 3].map((host) => at(host, "home", "accept", ...HOME))]);
+  /** @param {number} host @returns {Promise<unknown>} */
+  const accept = (host, tries = ACCEPT_TRIES) =>
+    pause(ACCEPT_PAUSE_MS)
+      .then(() => at(host, "home", "accept", ...HOME))
+      .catch((error) => (tries > 1 ? accept(host, tries - 1) : Promise.reject(error)));
+  await Promise.all([at(1, "home", "create", ...HOME), accept(2), accept(3)]);
   await at(4, "identity", "register", "visitor", "--role", "practitioner");
   await at(1, "identity", "register", "author", "--role", "practitioner");
   await at(1, "identity", "register", "patient", "--role", "patient");
