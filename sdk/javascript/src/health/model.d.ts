@@ -74,6 +74,8 @@ export interface Contracts {
     acceptTransfer(patientId: string): Promise<void>;
     /** Moves the next page of a patient's records and grants to their new home hospital. For hospital-admin. */
     moveOn(patientId: string, limit: number): Promise<Move>;
+    /** Lists the hospitals whose patients would lose records on the main channel if these organisations left. For hospital-admin. */
+    endangered(leaving: string[], after: string): Promise<Page<string>>;
     /** Records how long ago the caller last read a source system whole. For practitioner. */
     setFeed(name: string, ageSeconds: number): Promise<void>;
     /** Returns how current a record's source system is, to a caller who could open it. For patient, practitioner, insurer, researcher. */
@@ -88,6 +90,10 @@ export interface Contracts {
     listUnscreened(after: string, limit: number): Promise<Page<Record>>;
     /** Returns whether a patient screens new records, and whether one is withheld from the caller. For patient, practitioner, insurer, researcher. */
     getScreening(patientId: string, purpose: Purpose): Promise<Screening>;
+    /** Lists the caller's patients, each with a digest of the records that the caller could open. For patient, practitioner, insurer, researcher. */
+    listCharts(purpose: Purpose, after: string, limit: number): Promise<Page<ListedChart>>;
+    /** Erases several of the calling patient's records, all or none. For patient. */
+    eraseMany(recordIds: string[]): Promise<Tombstone[]>;
   };
   consent: {
     /** Creates a grant that permits or denies access. For patient. */
@@ -124,6 +130,8 @@ export interface Contracts {
     listReferrals(after: string, limit: number): Promise<Page<Referral>>;
     /** Requests a grant from a patient. For patient, practitioner, insurer, researcher. */
     request(request: NewRequest): Promise<Grant>;
+    /** Requests a grant, unless the same request is still open. For patient, practitioner, insurer, researcher. */
+    requestOnce(request: NewRequest): Promise<Grant>;
     /** Approves an access request to the caller. For patient. */
     approve(requestId: string): Promise<Grant>;
     /** Rejects an access request to the caller. For patient. */
@@ -154,6 +162,8 @@ export interface Contracts {
     overdue(subjectId: string): Promise<string[]>;
     /** Lists the readers for whom the data key of a patient's new record must be wrapped. For patient, practitioner. */
     recipients(patientId: string, tags: string[]): Promise<Recipient[]>;
+    /** Lists the custodians that a patient's new record would have. For patient, practitioner. */
+    custodiansFor(patientId: string, tags: string[], recordId: string): Promise<Custodian[]>;
     /** Lists the readers for whom the data key of one of the caller's records must be wrapped. For patient, practitioner, auditor. */
     recipientsOf(recordId: string): Promise<Recipient[]>;
     /** Lists the caller's grants. For patient. */
@@ -164,6 +174,8 @@ export interface Contracts {
   audit: {
     /** Lists the calling patient's audit log, oldest first by the signers' timestamps. For patient. */
     listMine(after: string, limit: number): Promise<Page<Entry>>;
+    /** Lists the calling patient's audit log, newest first. For patient. */
+    listMineLatest(after: string, limit: number): Promise<Page<Entry>>;
     /** Lists the caller's actions on other people's records and grants. For practitioner, insurer, researcher, auditor, regulator. */
     listMyActs(after: string, limit: number): Promise<Page<Entry>>;
     /** Lists the audit log that a mandate authorises the calling auditor to read. For auditor. */
@@ -342,6 +354,8 @@ export interface Contracts {
     payInstallment(payment: Payment): Promise<PaymentPlan>;
     /** Records that the caller's organisation has received an instalment by bank. For practitioner, insurer. */
     recordInstalment(payment: ReceivedInstalment): Promise<PaymentPlan>;
+    /** Refunds overpaid instalments in CARE, or records their refund by bank. For practitioner, insurer. */
+    refundInstalments(planId: string, amount: number): Promise<InstalmentCredit>;
     /** Returns a payment plan to its patient, hospital or insurer. For patient, practitioner, insurer. */
     paymentPlan(planId: string): Promise<PaymentPlan>;
     /** Lists the payment plans of the calling patient, hospital or insurer. For patient, practitioner, insurer. */
@@ -1666,6 +1680,13 @@ export type ListAccess = {
   patient: string;
   purpose: Purpose;
   reader: string;
+};
+export type ListedChart = {
+  digest: string;
+  grants: Grant[];
+  owner: string;
+  records: number;
+  versionsByOthers: number;
 };
 export type Located = {
   home: string;

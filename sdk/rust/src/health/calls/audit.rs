@@ -13,6 +13,14 @@ pub fn list_mine(after: &str, limit: u32) -> Call<model::page::Page<model::audit
     Call::evaluate("audit:ListMine", vec![encode(after), encode(limit)])
 }
 
+/// Lists the calling patient's audit log, newest first.
+///
+/// Roles: `patient`.
+/// The call evaluates `audit:ListMineLatest`.
+pub fn list_mine_latest(after: &str, limit: u32) -> Call<model::page::Page<model::audit::Entry>> {
+    Call::evaluate("audit:ListMineLatest", vec![encode(after), encode(limit)])
+}
+
 /// Lists the caller's actions on other people's records and grants.
 ///
 /// Roles: `practitioner`, `insurer`, `researcher`, `auditor`, `regulator`.

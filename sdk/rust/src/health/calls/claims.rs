@@ -189,6 +189,14 @@ pub fn record_instalment(payment: &model::claims::ReceivedInstalment) -> Call<mo
     Call::submit("claims:RecordInstalment", vec![encode(payment)])
 }
 
+/// Refunds overpaid instalments in CARE, or records their refund by bank.
+///
+/// Roles: `practitioner`, `insurer`.
+/// The call submits `claims:RefundInstalments`.
+pub fn refund_instalments(plan_id: &model::ids::Id, amount: u64) -> Call<model::claims::api::InstalmentCredit> {
+    Call::submit("claims:RefundInstalments", vec![encode(plan_id), encode(amount)])
+}
+
 /// Returns a payment plan to its patient, hospital or insurer.
 ///
 /// Roles: `patient`, `practitioner`, `insurer`.
@@ -657,9 +665,4 @@ pub fn record_refund(refund: &model::claims::api::OverpaymentRefund) -> Call<mod
 /// The call evaluates `claims:InstalmentCredit`.
 pub fn instalment_credit(plan_id: &model::ids::Id) -> Call<model::claims::api::InstalmentCredit> {
     Call::evaluate("claims:InstalmentCredit", vec![encode(plan_id)])
-}
-
-/// Refunds overpaid instalments in CARE, or records their refund by bank.
-pub fn refund_instalments(plan_id: &model::ids::Id, amount: u64) -> Call<model::claims::api::InstalmentCredit> {
-    Call::submit("claims:RefundInstalments", vec![encode(plan_id), encode(&amount)])
 }

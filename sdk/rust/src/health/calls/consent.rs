@@ -141,6 +141,14 @@ pub fn request(request: &model::consent::NewRequest) -> Call<model::consent::gra
     Call::submit("consent:Request", vec![encode(request)])
 }
 
+/// Requests a grant, unless the same request is still open.
+///
+/// Roles: `patient`, `practitioner`, `insurer`, `researcher`.
+/// The call submits `consent:RequestOnce`.
+pub fn request_once(request: &model::consent::NewRequest) -> Call<model::consent::grant::Grant> {
+    Call::submit("consent:RequestOnce", vec![encode(request)])
+}
+
 /// Approves an access request to the caller.
 ///
 /// Roles: `patient`.
@@ -260,6 +268,14 @@ pub fn recipients(patient_id: &model::ids::Id, tags: &[model::ids::Id]) -> Call<
     Call::evaluate("consent:Recipients", vec![encode(patient_id), encode(tags)])
 }
 
+/// Lists the custodians that a patient's new record would have.
+///
+/// Roles: `patient`, `practitioner`.
+/// The call evaluates `consent:CustodiansFor`.
+pub fn custodians_for(patient_id: &model::ids::Id, tags: &[model::ids::Id], record_id: &model::ids::Id) -> Call<Vec<model::identity::Custodian>> {
+    Call::evaluate("consent:CustodiansFor", vec![encode(patient_id), encode(tags), encode(record_id)])
+}
+
 /// Lists the readers for whom the data key of one of the caller's records must be wrapped.
 ///
 /// Roles: `patient`, `practitioner`, `auditor`.
@@ -282,9 +298,4 @@ pub fn list_mine(after: &str, limit: u32) -> Call<model::page::Page<model::conse
 /// The call evaluates `consent:ListForMe`.
 pub fn list_for_me(after: &str, limit: u32) -> Call<model::page::Page<model::consent::grant::Grant>> {
     Call::evaluate("consent:ListForMe", vec![encode(after), encode(limit)])
-}
-
-/// Requests a grant, unless the same request is still open.
-pub fn request_once(request: &model::consent::NewRequest) -> Call<model::consent::grant::Grant> {
-    Call::submit("consent:RequestOnce", vec![encode(request)])
 }

@@ -355,3 +355,19 @@ pub fn list_unscreened(after: &str, limit: u32) -> Call<model::page::Page<model:
 pub fn get_screening(patient_id: &model::ids::Id, purpose: &model::vocabulary::Purpose) -> Call<model::records::Screening> {
     Call::evaluate("records:GetScreening", vec![encode(patient_id), encode(purpose)])
 }
+
+/// Lists the caller's patients, each with a digest of the records that the caller could open.
+///
+/// Roles: `patient`, `practitioner`, `insurer`, `researcher`.
+/// The call evaluates `records:ListCharts`.
+pub fn list_charts(purpose: &model::vocabulary::Purpose, after: &str, limit: u32) -> Call<model::page::Page<model::records::ListedChart>> {
+    Call::evaluate("records:ListCharts", vec![encode(purpose), encode(after), encode(limit)])
+}
+
+/// Erases several of the calling patient's records, all or none.
+///
+/// Roles: `patient`.
+/// The call submits `records:EraseMany`.
+pub fn erase_many(record_ids: &[model::ids::Id]) -> Call<Vec<model::model::Tombstone>> {
+    Call::submit("records:EraseMany", vec![encode(record_ids)])
+}
