@@ -64,7 +64,9 @@ fn refer(play: &mut Play<'_>) -> Result<(), String> {
 
 fn ask(play: &mut Play<'_>) -> Result<(), String> {
     for (name, function) in [("request", "consent:RequestOnce"), ("unwanted", "consent:Request")] {
-        play.by("specialist").own().free(&["patient"]).call(function, move |c| {
+        let step = play.by("specialist").own().free(&["patient"]);
+        let step = if function.ends_with("Once") { step.idempotent() } else { step };
+        step.call(function, move |c| {
             args![json!({"id": c.new_id(name), "patient": c.id("patient"), "verbs": ["read"],
                          "purposes": ["TREAT"], "until": c.now + 100 * DAY})]
         })?;
