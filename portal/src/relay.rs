@@ -106,8 +106,10 @@ pub(crate) async fn relay(
     if service == RELAYED_CALLS[0].0 {
         request = request.header("grpc-timeout", GATEWAY_PATIENCE);
     }
-    if let Some(tx_id) = headers.get(carecord_comm::AFTER) {
-        request = request.header(carecord_comm::AFTER, tx_id);
+    for name in [carecord_comm::AFTER, carecord_comm::AWAIT_COMMIT] {
+        if let Some(value) = headers.get(name) {
+            request = request.header(name, value);
+        }
     }
     let request = request
         .header(header::CONTENT_TYPE, "application/grpc")

@@ -43,6 +43,12 @@ pub(super) const CHECKS: &[Check] = &[
         work: |it| Box::pin(script(it, "demo")),
     },
     Check {
+        name: "portal-distance",
+        group: "portal",
+        goal: "With 100 ms between hosts, a visiting doctor sees a chart of 100 records in at most half the time of 6a5fa75",
+        work: |it| Box::pin(distance(it)),
+    },
+    Check {
         name: "portal-speed",
         group: "portal",
         goal: "A chart of 500 records is usable within 3 s on the first sign-in, and within 1 s afterwards",
@@ -138,6 +144,15 @@ pub(super) const CHECKS: &[Check] = &[
 
 async fn script(context: &Context, name: &str) -> Outcome<Finding> {
     script::verdict(script::check(context, "portal", name)).await
+}
+
+async fn distance(context: &Context) -> Outcome<Finding> {
+    const BASELINE: &str = "CARECORD_BASELINE_BIN";
+    let baseline = match std::env::var_os(BASELINE) {
+        Some(given) => given.into(),
+        None => super::released::program_of(context, "6a5fa75").await?,
+    };
+    script::verdict(script::check(context, "portal", "distance").env(BASELINE, &baseline)).await
 }
 
 async fn with_homes(context: &Context, name: &str, homes: &str) -> Outcome<Finding> {
