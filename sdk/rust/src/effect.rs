@@ -86,7 +86,7 @@ pub(crate) fn aside<T>(work: impl Future<Output = T>) -> impl Future<Output = T>
 ///
 /// Callers cannot be left to do that: an error after a write is not [retryable](Error::is_retryable).
 pub(crate) async fn persist<T, F: Future<Output = Result<T, Error>>>(
-    step: impl Fn() -> F,
+    mut step: impl FnMut() -> F,
 ) -> Result<T, Error> {
     operation(async {
         for _ in 1..STEP_TRIES {

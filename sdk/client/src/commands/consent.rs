@@ -9,7 +9,7 @@ use carecord_health::consent::{FOREVER, Grant as Entry, Grantee, NewGrant, NewSc
 use carecord_health::error as refusal;
 use carecord_health::ids::{Id, MspId};
 use carecord_health::vocabulary::{Effect, Purpose, Role, Verb};
-use carecord_sdk::health::{OpenedKeys, Person, calls, random_id};
+use carecord_sdk::health::{Person, calls, random_id};
 use clap::{Args, Subcommand};
 use serde_json::json;
 
@@ -183,9 +183,10 @@ async fn grant(me: &Acting, what: &What, found: Found) -> Outcome<()> {
     }
     let person = &there.person;
     let written = there.ask(async |person| person.permit_once(&new).await);
-    let (grant, opened) = futures::join!(written, person.open_for_grant(&new));
-    let grant = grant?;
-    let keyless = deliver_keys(person, &grant, &opened).await;
+    let (grant, keyless) = match new.grantee {
+        Grantee::Subject { .. } => person.hand_on_after(&new, written).await?,
+        _ => (written.await?, person.deliver_keys(Purpose::PatientRequest).await),
+    };
     let keyless = keyless.map_err(|error| {
         from_sdk(&error)
             .hint("the grant is in force. Run the same command, or `carecord consent complete`, to deliver the missing keys")
@@ -225,10 +226,9 @@ async fn check_records(me: &Acting, grant: &NewGrant) -> Outcome<()> {
 async fn deliver_keys(
     patient: &Person,
     grant: &Entry,
-    opened: &OpenedKeys,
 ) -> Result<Vec<Id>, carecord_sdk::Error> {
     match grant.grantee {
-        Grantee::Subject { .. } => patient.hand_on_with(grant, opened).await,
+        Grantee::Subject { .. } => patient.hand_on_covered(grant, Purpose::PatientRequest).await,
         _ => patient.deliver_keys(Purpose::PatientRequest).await,
     }
 }
@@ -274,7 +274,7 @@ async fn complete(me: &Acting, thing: Thing) -> Outcome<()> {
     let (me, grant) =
         meant("grant", grants, |(_, grant)| grant.id.to_string(), thing.id.as_deref())?;
     let keyless =
-        me.ask(async |person| deliver_keys(person, &grant, &OpenedKeys::default()).await).await?;
+        me.ask(async |person| deliver_keys(person, &grant).await).await?;
     keyless.iter().for_each(|record| me.note(&left_out(record)));
     me.show("grant", &grant);
     Ok(())

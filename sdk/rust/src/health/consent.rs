@@ -62,9 +62,8 @@ impl Person {
         written: impl Future<Output = Result<Grant, Error>>,
     ) -> Result<Grant, Error> {
         if new.scope.as_ref().is_none_or(|it| it.records.is_none()) {
-            let (grant, opened) = futures::join!(written, self.open_for_grant(new));
-            let grant = grant?;
-            return self.hand_on_with(&grant, &opened).await.map(|_| grant);
+            let (grant, keyless) = self.hand_on_after(new, written).await?;
+            return keyless.map(|_| grant);
         }
         let (grant, ready) = futures::join!(written, self.open_named(new));
         let grant = grant?;

@@ -88,7 +88,6 @@ pub use pools::freeze_batch;
 pub use providing::{Provided, Settled, Tended};
 pub use records::{Content, Opened};
 pub use recovery::KeyChange;
-pub use sharing::OpenedKeys;
 pub use storage::{OpenedChallenge, object_root};
 pub use telemetry::{Sample, Samples};
 pub use uploads::Upload;

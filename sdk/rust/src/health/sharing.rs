@@ -23,9 +23,12 @@ use crate::seal::DataKey;
 /// Records whose keys are handed on at the same time.
 pub(super) const RECORDS_AT_ONCE: usize = 8;
 
-/// Data keys of the caller's own records, from [`Person::open_for_grant`].
+/// The records that a grant covers, and its reader. Two organisations have agreed on both.
+type Covered = (Vec<Record>, PublicSubject);
+
+/// Data keys of the caller's own records.
 #[derive(Default)]
-pub struct OpenedKeys(Vec<(Record, DataKey)>);
+struct OpenedKeys(Vec<(Record, DataKey)>);
 
 impl OpenedKeys {
     /// None if the record has changed since it was opened.
@@ -43,19 +46,41 @@ impl Person {
     ///
     /// Answers the records that were left out because the caller has no key to them.
     pub async fn hand_on_covered(&self, grant: &Grant, own: Purpose) -> Result<Vec<Id>, Error> {
-        let opened = &OpenedKeys::default();
-        persist(|| self.hand_on_lacking(grant, own, opened)).await
+        self.hand_on_prepared(grant, own, None, &OpenedKeys::default()).await
     }
 
-    /// Opens the first records whose keys the reader of a new grant will need. Run it beside [`Person::permit`], so that the two
-    /// transactions commit together. It opens nothing if the ledger would refuse the grant, and a failure only costs time.
-    pub async fn open_for_grant(&self, new: &NewGrant) -> OpenedKeys {
-        Box::pin(self.open_lacking(new)).await.unwrap_or_default()
+    /// Awaits `written`, which puts the caller's `new` grant on the ledger, and then does [`Person::hand_on_covered`].
+    /// Returns the grant with the result of that second step.
+    ///
+    /// The first records are opened meanwhile, so that both transactions commit together. None is opened if the ledger would
+    /// refuse the grant.
+    pub async fn hand_on_after<E>(
+        &self,
+        new: &NewGrant,
+        written: impl Future<Output = Result<Grant, E>>,
+    ) -> Result<(Grant, Result<Vec<Id>, Error>), E> {
+        let own = Purpose::PatientRequest;
+        // The list is read after the commit. The author of any later record sees the grant, and delivers the key.
+        let listed = async {
+            let grant = written.await?;
+            let covered = Box::pin(self.covered(&grant, own)).await.ok().flatten();
+            Ok::<_, E>((grant, covered))
+        };
+        let (listed, opened) = futures::join!(listed, Box::pin(self.open_lacking(new)));
+        let ((grant, covered), opened) = (listed?, opened.unwrap_or_default());
+        let keyless = Box::pin(self.hand_on_prepared(&grant, own, covered, &opened)).await;
+        Ok((grant, keyless))
     }
 
-    /// [`Person::hand_on_covered`] for a patient who has called [`Person::open_for_grant`].
-    pub async fn hand_on_with(&self, grant: &Grant, opened: &OpenedKeys) -> Result<Vec<Id>, Error> {
-        persist(|| self.hand_on_lacking(grant, Purpose::PatientRequest, opened)).await
+    /// Only the first attempt uses `listed`. A retry lists the records again.
+    async fn hand_on_prepared(
+        &self,
+        grant: &Grant,
+        own: Purpose,
+        mut listed: Option<Covered>,
+        opened: &OpenedKeys,
+    ) -> Result<Vec<Id>, Error> {
+        persist(|| self.hand_on_lacking(grant, own, listed.take(), opened)).await
     }
 
     /// One peer's word decides only what the patient opens. Two organisations agree later on what is handed on, and to whom.
@@ -99,13 +124,9 @@ impl Person {
         Ok([left?, others_left?].concat())
     }
 
-    async fn hand_on_lacking(
-        &self,
-        grant: &Grant,
-        own: Purpose,
-        opened: &OpenedKeys,
-    ) -> Result<Vec<Id>, Error> {
-        let Grantee::Subject { subject } = &grant.grantee else { return Ok(vec![]) };
+    /// None if the grant is not to one person.
+    async fn covered(&self, grant: &Grant, own: Purpose) -> Result<Option<Covered>, Error> {
+        let Grantee::Subject { subject } = &grant.grantee else { return Ok(None) };
         let me = &*self.at(&grant.patient).await?;
         let records = async {
             match grant.patient == *me.id() {
@@ -123,6 +144,19 @@ impl Person {
         let (mut records, claims, to) =
             futures::try_join!(records, claims, me.agreed_subject(subject))?;
         records.retain(covered_by(grant, &to, &claims));
+        Ok(Some((records, to)))
+    }
+
+    async fn hand_on_lacking(
+        &self,
+        grant: &Grant,
+        own: Purpose,
+        listed: Option<Covered>,
+        opened: &OpenedKeys,
+    ) -> Result<Vec<Id>, Error> {
+        let covered = if listed.is_some() { listed } else { self.covered(grant, own).await? };
+        let Some((mut records, to)) = covered else { return Ok(vec![]) };
+        let me = &*self.at(&grant.patient).await?;
         if grant.patient == *me.id() && !records.is_empty() {
             records = Box::pin(me.seal_with(records, opened, &me.key_of(&to)?)).await?;
         }
