@@ -1,17 +1,13 @@
 //! `chart-growth`: what a chart costs as it grows, and how long opening it takes beside the previous release.
 
-use std::path::PathBuf;
-
 use carecord::error::Outcome;
 
-use super::released::program_of;
+use super::released::{BASELINE_VARIABLE, baseline_of};
 use crate::trial::{DEMO, Trial};
 use crate::{Check, Context, Finding, script};
 
 /// The release that opens one record per transaction.
 const BASELINE: &str = "145e6ad";
-/// Names a program of that release, built with the same profile as the one under test. Without it, its release build is used.
-const BASELINE_VARIABLE: &str = "CARECORD_BASELINE_BIN";
 
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "chart-growth",
@@ -22,10 +18,7 @@ pub(super) const CHECKS: &[Check] = &[Check {
 }];
 
 async fn check(context: &Context) -> Outcome<Finding> {
-    let binary = match std::env::var_os(BASELINE_VARIABLE) {
-        Some(given) => PathBuf::from(given),
-        None => program_of(context, BASELINE).await?,
-    };
+    let binary = baseline_of(context, BASELINE).await?;
     let baseline = Context { binary, ..context.clone() };
     let old = Trial::up(&baseline, "chart-baseline", DEMO).await?;
     let new = Trial::up(context, "chart-growth", DEMO).await?;

@@ -2,6 +2,7 @@
 
 use carecord::error::Outcome;
 
+use super::released::{BASELINE_VARIABLE, baseline_of};
 use crate::{Check, Context, Finding, script};
 
 pub(super) const CHECKS: &[Check] = &[
@@ -147,12 +148,9 @@ async fn script(context: &Context, name: &str) -> Outcome<Finding> {
 }
 
 async fn distance(context: &Context) -> Outcome<Finding> {
-    const BASELINE: &str = "CARECORD_BASELINE_BIN";
-    let baseline = match std::env::var_os(BASELINE) {
-        Some(given) => given.into(),
-        None => super::released::program_of(context, "6a5fa75").await?,
-    };
-    script::verdict(script::check(context, "portal", "distance").env(BASELINE, &baseline)).await
+    let baseline = baseline_of(context, "6a5fa75").await?;
+    let check = script::check(context, "portal", "distance");
+    script::verdict(check.env(BASELINE_VARIABLE, &baseline)).await
 }
 
 async fn with_homes(context: &Context, name: &str, homes: &str) -> Outcome<Finding> {

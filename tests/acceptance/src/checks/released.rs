@@ -16,6 +16,8 @@ use crate::{Check, Context, Finding};
 
 /// The first release with commands for hosts, 0.2.0.
 pub(super) const PREVIOUS: &str = "145e6ad";
+/// Names a program of the release to compare with, built with the same profile as the one under test.
+pub(super) const BASELINE_VARIABLE: &str = "CARECORD_BASELINE_BIN";
 const ROUNDS: usize = 5;
 const SECONDS: usize = 10;
 const IN_FLIGHT: usize = 256;
@@ -73,6 +75,14 @@ pub(super) async fn any_build_of(commit: &str) -> Outcome<PathBuf> {
 pub(super) async fn patched_build(patch: &str) -> Outcome<PathBuf> {
     let build = Program::new(suite::sources().join("scripts/released.sh")).args(["HEAD", patch]);
     Ok(build.succeed(BUILD_PATIENCE).await?.out.trim().into())
+}
+
+/// The program in [`BASELINE_VARIABLE`], or else the release's server build.
+pub(super) async fn baseline_of(context: &Context, commit: &str) -> Outcome<PathBuf> {
+    match std::env::var_os(BASELINE_VARIABLE) {
+        Some(given) => Ok(given.into()),
+        None => program_of(context, commit).await,
+    }
 }
 
 /// A release's program for servers, built once.
