@@ -206,7 +206,10 @@ async fn peer_lifecycle_from_package_to_query() {
         assert_eq!(readiness.approvals["HospitalBMSP"], index == 1);
     }
 
+    // Both endorsers of the commit must have the second approval.
     let (admin, _) = &admins[0];
+    let approved_in = block::number(&admin.fetch(b, CHANNEL, newest()).await);
+    admin.fetch(a, CHANNEL, number(approved_in)).await;
     let commit = CommitChaincodeDefinitionArgs {
         sequence: 1,
         name: NAME.into(),

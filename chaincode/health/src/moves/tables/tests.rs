@@ -13,7 +13,7 @@ const STAYING: &[&str] = &[
     "feed",
     "move moved moveended moveapproval movefrom moveproof movemark movemarks imported aftermove",
     // Circles.
-    "accessendseen homeend guardiancopy mainepoch",
+    "accessendseen homeend homelink homedenials guardiancopy mainepoch",
     // Money, governance and storage.
     "note notes tokenconf supply acct acctin acctlog allow hold receipt channel chanbeat chanof",
     "seat keepfor campaign goal reward motion regulator filerevision debit",
