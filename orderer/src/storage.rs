@@ -27,7 +27,7 @@ use crate::Error;
 pub use folders::INCARNATION;
 pub(crate) use folders::{Folder, Folders, delete};
 pub(crate) use incarnation::Incarnation;
-use places::Places;
+use places::{Places, block_position};
 use records::{GENESIS, entry, stored};
 use restore::Resumed;
 
@@ -165,7 +165,8 @@ impl Appender {
         if replay.height() > places.read().verified_blocks {
             return;
         }
-        checkpoints.save_if_due(log, |blocks| restore::summary(replay, &places.read(), blocks));
+        checkpoints
+            .save_if_due(log, |blocks| restore::summary(replay, &places.read(), (&*log, blocks)));
     }
 }
 
@@ -188,7 +189,7 @@ impl Log {
 
     /// A block's bytes; `None` above what is known. Whether it may be delivered is the height's question.
     pub(crate) fn block(&self, number: u64) -> Result<Option<Bytes>, Error> {
-        let place = self.blocks.get(number)?;
+        let place = block_position(&self.reader, &self.blocks, number)?;
         place.map(|position| Ok(self.reader.read(position)?.bytes)).transpose()
     }
 
@@ -243,6 +244,7 @@ fn read_entries(
 
 #[cfg(test)]
 mod tests {
+    use carecord_blocks::record_log::Summary;
     use carecord_blocks::storage::Simulated;
     use carecord_consensus::{EntryBody, HardState};
 
@@ -281,6 +283,30 @@ mod tests {
         assert_eq!(log.block(3).unwrap(), None);
         let entries = Entries(log).entries(1, 3, u64::MAX).unwrap();
         assert_eq!(entries.iter().map(|entry| entry.term).collect::<Vec<_>>(), [1, 2]);
+    }
+
+    #[test]
+    fn a_damaged_index_is_rebuilt_with_the_final_record_of_each_block() {
+        let storage = Simulated::new();
+        let options = Options { segment_bytes: 200, ..Options::new(LABEL) };
+        let records = RecordLog::open(storage.clone(), options).unwrap();
+        let Opened { mut appender, log, .. } = open_on(records, Checkpoints::default()).unwrap();
+        let fetched = |index| Record::Fetched { index, block: block(index) };
+        let lost = entry_of(2, 1, block::new(2, Bytes::new(), vec![]).encode_to_vec().into());
+        let cut = Record::Truncate { from: 2 };
+        let first = [fetched(0), entry_of(1, 1, block(1)), lost, cut];
+        for record in first.into_iter().chain([entry_of(2, 2, block(2)), fetched(1), fetched(3)]) {
+            appender.append(&[record]).unwrap();
+            appender.sync().unwrap();
+        }
+        let summary = Summary { final_count: 4, needed: [].into(), state: Bytes::new() };
+        appender.checkpoints.save_if_due(&appender.log, |_| Ok(summary));
+        for number in [2_u8, 0, 1, 3] {
+            storage.rot("index", usize::from(number) * 12, 1);
+            assert_eq!(log.block(number.into()).unwrap(), Some(block(number.into())));
+        }
+        storage.set_content("index", Vec::new());
+        assert_eq!(log.block(2).unwrap(), Some(block(2)));
     }
 
     /// The same log as a start reads it.

@@ -45,7 +45,9 @@ impl BlockLog {
             Check::Everything => (RecordLog::open(storage, options)?, Checkpoints::default()),
         };
         let positions = checkpoints.positions();
-        let first = positions.get(0)?.map(|it| log.read(it)).transpose()?.map(|it| it.index);
+        // A checkpoint is used only if this entry is intact.
+        let first = positions.get(0, &log.reader(), |_| Ok(None))?;
+        let first = first.map(|it| log.read(it)).transpose()?.map(|it| it.index);
         let next = first.map(|it| it.saturating_add(positions.count()));
         let heads = log.scan(checkpoints.latest().map_or(0, |it| it.end));
         let first = Arc::new(first.unwrap_or(0).into());
@@ -112,9 +114,11 @@ impl BlockLog {
 
     /// A peer's start reads its first and its last block.
     fn checkpoint(&mut self) {
+        let reader = self.reader();
         self.checkpoints.save_if_due(&self.log, |positions| {
             let final_count = positions.count();
-            let ends = [positions.get(0)?, positions.get(final_count.saturating_sub(1))?];
+            let ends =
+                [reader.nth_position(0)?, reader.nth_position(final_count.saturating_sub(1))?];
             Ok(Summary {
                 final_count,
                 needed: ends.into_iter().flatten().collect(),
@@ -219,7 +223,11 @@ impl BlockReader {
     fn position(&self, number: u64) -> Result<Option<u64>, Error> {
         // `first` is set before the height rises, so it must be read after the height.
         let ordinal = (number < self.height()).then(|| number.checked_sub(self.first())).flatten();
-        ordinal.map_or(Ok(None), |it| self.positions.get(it))
+        ordinal.map_or(Ok(None), |it| self.nth_position(it))
+    }
+
+    fn nth_position(&self, ordinal: u64) -> Result<Option<u64>, Error> {
+        self.positions.get(ordinal, &self.records, |head| Ok(head.index.checked_sub(self.first())))
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use bytes::Bytes;
 use carecord_blocks::record_log::Positions;
-use carecord_blocks::{Record as Stored, RecordLog};
+use carecord_blocks::{Record as Stored, RecordLog, RecordReader};
 use carecord_consensus::limits::MAX_APPEND_LAG;
 use carecord_consensus::{Fingerprint, ReplayError};
 use prost::Message;
@@ -158,9 +158,23 @@ impl Places {
         if number >= self.final_blocks {
             return Ok(None);
         }
-        let held = log.read(positions.get(number)?.ok_or(Error::NoBlock(number))?)?;
+        let position = block_position(&log.reader(), positions, number)?;
+        let held = log.read(position.ok_or(Error::NoBlock(number))?)?;
         Ok(Some(Fingerprint::of_block(&held.bytes).ok_or(Error::NoHeader)?.1))
     }
+}
+
+pub(super) fn block_position(
+    log: &RecordReader,
+    positions: &Positions,
+    number: u64,
+) -> Result<Option<u64>, carecord_blocks::Error> {
+    positions.get(number, log, |head| match head.kind {
+        GENESIS | FETCHED | BLOCK => {
+            Ok(Fingerprint::of_block(&log.read(head.position)?.bytes).map(|it| it.0))
+        }
+        _ => Ok(None),
+    })
 }
 
 fn identify(bytes: &Bytes, (_, positions): Blocks<'_>) -> Result<(u64, Fingerprint), Error> {

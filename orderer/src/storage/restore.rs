@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
-use carecord_blocks::record_log::{Checkpoint, Positions, Summary};
+use carecord_blocks::record_log::{Checkpoint, Summary};
 use carecord_blocks::{Record as Stored, RecordLog, RecordReader};
 use carecord_consensus::{LogEntry, LogReadError, LogReader, Replay};
 use carecord_proto::common::Block;
 use prost::Message;
 
-use super::places::Places;
+use super::places::{Blocks, Places, block_position};
 use super::read_entries;
 use super::records::{GENESIS, record};
 use crate::Error;
@@ -80,11 +80,11 @@ pub(super) fn follow(replay: Option<Box<Replay>>, stored: &Stored) -> Option<Box
 pub(super) fn summary(
     replay: &Replay,
     places: &Places,
-    blocks: &Positions,
+    (log, blocks): Blocks<'_>,
 ) -> Result<Summary, carecord_blocks::Error> {
     let mut needed = BTreeSet::from_iter(places.uncommitted_entries());
     for number in replay.blocks_needed() {
-        needed.extend(blocks.get(number)?);
+        needed.extend(block_position(&log.reader(), blocks, number)?);
     }
     let state = State { replay: replay.save(), places: places.save() }.encode_to_vec().into();
     Ok(Summary { final_count: places.final_blocks(), needed, state })

@@ -2,13 +2,14 @@
 //!
 //! The file `index` has 12 bytes for each earlier block: the position, and a crc32 of ordinal and position. Both are big-endian.
 
+use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 use parking_lot::RwLock;
 
-use super::checkpoint_file::{self, open_or_create};
+use super::checkpoint_file::open_or_create;
+use super::read::{Head, RecordReader};
 use crate::Error;
 use crate::storage::{Storage, StoredFile};
 
@@ -19,7 +20,6 @@ const ENTRY_BYTES: u64 = 12;
 #[derive(Debug, Default)]
 pub struct Positions {
     table: RwLock<Table>,
-    is_damaged: AtomicBool,
 }
 
 #[derive(Debug, Default)]
@@ -47,6 +47,56 @@ impl Files {
             storage: Arc::downgrade(storage),
         })
     }
+
+    /// Rebuilds the damaged entries around `ordinal` from the records between their intact neighbours.
+    ///
+    /// An orderer's log can have several records for one block. The last one before a later final block is the final one.
+    fn repair(
+        &self,
+        (ordinal, indexed): (u64, u64),
+        log: &RecordReader,
+        ordinal_of: impl Fn(&Head) -> Result<Option<u64>, Error>,
+    ) -> Result<u64, Error> {
+        let intact = |at: u64| read_entry(&*self.index, at).map(|position| (at, position));
+        let (first, start) =
+            (0..ordinal).rev().find_map(intact).map_or((0, 0), |it| (it.0 + 1, it.1));
+        let (next, end) = (ordinal + 1..indexed).find_map(intact).unwrap_or((indexed, u64::MAX));
+        // A fetched copy of the previous block can come after this block, so the second pass reads from the start.
+        for from in [start, 0] {
+            let mut found = BTreeMap::new();
+            for head in log.scan(from) {
+                let head = head?;
+                if head.position >= end {
+                    break;
+                }
+                if let Some(at) = ordinal_of(&head)?.filter(|it| (first..next).contains(it)) {
+                    found.insert(at, head.position);
+                }
+            }
+            if let Some(position) = found.get(&ordinal) {
+                self.rewrite(&found);
+                return Ok(*position);
+            }
+        }
+        Err(Error::Corrupt {
+            file: self.described.clone(),
+            offset: ordinal * ENTRY_BYTES,
+            reason: "the index is damaged, and the log does not have the block",
+        })
+    }
+
+    /// Needs no sync, because an entry that is lost is rebuilt again.
+    fn rewrite(&self, positions: &BTreeMap<u64, u64>) {
+        let Some(_locked) = self.storage.upgrade() else { return };
+        let written = positions.iter().try_for_each(|(ordinal, position)| {
+            self.index.write_at(&Vec::from_iter(entry(*ordinal, *position)), ordinal * ENTRY_BYTES)
+        });
+        let file = self.described.as_str();
+        match written {
+            Ok(()) => tracing::warn!(file, "damaged index entries were rebuilt from the log"),
+            Err(error) => tracing::warn!(file, %error, "damaged index entries cannot be replaced"),
+        }
+    }
 }
 
 impl Positions {
@@ -56,7 +106,7 @@ impl Positions {
         recent: Vec<u64>,
     ) -> io::Result<Self> {
         let table = Table { files: Some(Files::open(storage)?), indexed, recent };
-        Ok(Self { table: RwLock::new(table), ..Self::default() })
+        Ok(Self { table: RwLock::new(table) })
     }
 
     /// How many there are.
@@ -65,8 +115,13 @@ impl Positions {
         table.indexed + table.recent.len() as u64
     }
 
-    /// `None` from [`Self::count`] on.
-    pub fn get(&self, ordinal: u64) -> Result<Option<u64>, Error> {
+    /// `None` from [`Self::count`] on. A damaged entry is rebuilt from `log`, where `ordinal_of` tells which block a record holds.
+    pub fn get(
+        &self,
+        ordinal: u64,
+        log: &RecordReader,
+        ordinal_of: impl Fn(&Head) -> Result<Option<u64>, Error>,
+    ) -> Result<Option<u64>, Error> {
         let table = self.table.read();
         let Some(files) = table.files.as_ref().filter(|_| ordinal < table.indexed) else {
             return Ok(table.offset(ordinal).and_then(|it| table.recent.get(it)).copied());
@@ -74,13 +129,7 @@ impl Positions {
         if let Some(position) = read_entry(&*files.index, ordinal) {
             return Ok(Some(position));
         }
-        self.is_damaged.store(true, Ordering::Relaxed);
-        files.storage.upgrade().map(|it| checkpoint_file::remove_all(&*it)).transpose()?;
-        Err(Error::Corrupt {
-            file: files.described.clone(),
-            offset: ordinal * ENTRY_BYTES,
-            reason: "the index is damaged; restart the node, which rebuilds it",
-        })
+        files.repair((ordinal, table.indexed), log, ordinal_of).map(Some)
     }
 
     /// Appends a position, or replaces one that no checkpoint has declared final.
@@ -109,9 +158,6 @@ impl Positions {
         storage: &Arc<dyn Storage>,
         count: u64,
     ) -> io::Result<(u64, Vec<u64>)> {
-        if self.is_damaged.load(Ordering::Relaxed) {
-            return Err(io::Error::other("the index is damaged"));
-        }
         let (files, table) = (Files::open(storage)?, self.table.read());
         let moved = table.offset(count).unwrap_or(0).min(table.recent.len());
         let (moved, recent) = table.recent.split_at(moved);

@@ -61,7 +61,7 @@ fn a_missing_old_segment_is_still_refused() {
 }
 
 #[test]
-fn any_damage_to_a_derived_file_is_gone_after_a_restart() {
+fn no_damage_to_a_derived_file_makes_a_block_unreadable() {
     for name in DERIVED {
         for at in 0..filled().content(name).len() {
             let (flipped, shortened) = (filled(), filled());
@@ -70,16 +70,20 @@ fn any_damage_to_a_derived_file_is_gone_after_a_restart() {
 
             flipped.rot(name, at, 1);
             let mut log = open(&flipped);
-            for number in 0..60 {
-                match log.read(number) {
-                    Ok(block) => assert_eq!(block.unwrap(), format!("block {number}")),
-                    Err(error) => assert!(error.to_string().contains("the index is damaged")),
-                }
-            }
+            assert_holds(&log, 0..60, "block");
             fill(&mut log, 60..80, "block");
             assert_holds(&open(&flipped), 0..80, "block");
         }
     }
+}
+
+#[test]
+fn one_read_rebuilds_a_damaged_index() {
+    let storage = filled();
+    let (log, intact) = (open(&storage), storage.content("index"));
+    (100..400).for_each(|at| storage.rot("index", at, 1));
+    assert_eq!(log.read(20).unwrap().unwrap(), "block 20");
+    assert_eq!(storage.content("index"), intact);
 }
 
 /// An earlier release can roll a log back, and knows nothing of its checkpoints.
