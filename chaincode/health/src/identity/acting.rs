@@ -156,7 +156,8 @@ fn agreed(
     }
     context.try_for(proxy.clone(), function, args)?;
     context.put(&key, &Agreement { by: guardian.guardian.clone(), at: now })?;
-    policy::protect(context, &guardian.home, &[key])?;
+    let hospital = person::find(context, &guardian.patient)?.map(|it| it.msp);
+    policy::protect(context, hospital.as_ref().unwrap_or(&guardian.home), &[key])?;
     let agreement = GuardianAgreement { patient: guardian.patient.clone(), call };
     context.event(GUARDIAN_AGREED, &agreement)?;
     Ok(false)

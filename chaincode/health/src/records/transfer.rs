@@ -4,7 +4,7 @@
 //! |---|---|---|
 //! | `Transfer` | the patient | says where to; the home they have takes the wish back |
 //! | `AcceptTransfer` | an administrator of the new home | takes over the patient, who signs with a certificate of the new home for the same key from then on |
-//! | `MoveOn` | an administrator of the new home, until nothing is left | takes over a page of records, grants and group links |
+//! | `MoveOn` | an administrator of the new home, until nothing is left | takes over a page of records, grants and other rows |
 //!
 //! What a patient owns is under a key-level policy of their home and one other ([`crate::policy`]), so the old home has to endorse
 //! each step: its peers do, since the contract says so. What was not moved yet works as before. Who wrote a record, and whose
@@ -26,8 +26,29 @@ use crate::{
     vocabulary::{OrgKind, Role},
 };
 
-/// What is moved, one after the other: object types whose first attribute is the patient.
-const MOVED: [&str; 3] = ["owned", "grant", "linked"];
+/// The tables of each stage. Their first attribute is the patient. Clients rely on the number of stages.
+const MOVED: [&[&str]; 3] = [
+    &["owned"],
+    &["grant"],
+    &[
+        "linked",
+        "ended",
+        "request",
+        "accessend",
+        "revokedincircles",
+        "screening",
+        "sharing",
+        "guardian",
+        "agreement",
+        "proposer",
+        "contacts",
+        "recovery",
+        "recovered",
+        "closure",
+        "accountlinks",
+        "refiled",
+    ],
+];
 
 json_object! {
     /// A patient's way to another home.
@@ -142,17 +163,44 @@ pub(super) fn next(context: &mut Context<'_>, id: Id, limit: u32) -> Result<Move
     let patient = patient.ok_or_else(absent)?;
     let way = way.filter(Move::is_under_way);
     let mut way = way.ok_or_else(|| error::STATE.because("nothing is left to be moved"))?;
-    let kind = MOVED[way.stage as usize];
-    let listed = page::index(context, kind, &[patient.id.as_str()], &way.after, limit)?;
-    for attributes in &listed.items {
-        take(context, &patient, kind, attributes)?;
-    }
-    way.after = listed.next;
+    way.after = take_page(context, &patient, &way, limit)?;
     if way.after.is_empty() {
         way.stage += 1;
     }
     context.put(&key, &way)?;
     Ok(way)
+}
+
+/// Takes up to `limit` rows of a stage. Returns the next bookmark, which is empty at the stage's end.
+///
+/// Beyond the stage's first table, a bookmark begins with its table and a slash.
+fn take_page(
+    context: &mut Context<'_>,
+    patient: &Subject,
+    way: &Move,
+    mut limit: usize,
+) -> Result<String, ContractError> {
+    let tables = MOVED[way.stage as usize];
+    let (current, mut after) =
+        way.after.split_once('/').unwrap_or_else(|| (tables[0], way.after.as_str()));
+    for table in tables.iter().copied().skip_while(|it| *it != current) {
+        if limit == 0 {
+            return Ok(format!("{table}/"));
+        }
+        let listed = page::index(context, table, &[patient.id.as_str()], after, limit)?;
+        for attributes in &listed.items {
+            take(context, patient, table, attributes)?;
+        }
+        if !listed.next.is_empty() {
+            return Ok(if table == tables[0] {
+                listed.next
+            } else {
+                format!("{table}/{}", listed.next)
+            });
+        }
+        (limit, after) = (limit.saturating_sub(listed.items.len()), "");
+    }
+    Ok(String::new())
 }
 
 /// Takes one thing over to the patient's new home.
@@ -165,25 +213,33 @@ fn take(
     let mut whole = vec![patient.id.as_str()];
     whole.extend(attributes.iter().map(String::as_str));
     let ids: Vec<Id> = attributes.iter().filter_map(|a| Id::new(a.as_str())).collect();
+    let row = store::build(kind, &whole);
+    let of = |table: &str, id: &Id| store::build(table, &[id.as_str()]);
     let keys = match (kind, ids.as_slice()) {
-        ("owned", [record]) => {
-            let key = keys::record(record);
+        ("owned", [id]) => {
+            let key = keys::record(id);
             let Some(mut record) = context.get::<Record>(&key)? else { return Ok(()) };
             record.home = patient.msp.clone();
             context.put(&key, &record)?;
-            vec![key]
+            vec![key, of("derived", id), of("retention", id), of("screened", id)]
         }
-        ("grant", [.., grant]) => {
-            let revocation = consent::keys::revoked_without_home(grant);
-            let revocation = context.peek::<i64>(&revocation)?.map(|_| revocation);
-            revocation.into_iter().chain([store::build(kind, &whole)]).collect()
+        ("grant" | "ended", [.., id]) => {
+            vec![row, consent::keys::revoked_without_home(id), of("givenunder", id)]
         }
         ("linked", [group, subject]) => {
-            vec![store::build(kind, &whole), consent::keys::links(subject, &patient.id, group)]
+            vec![row, consent::keys::links(subject, &patient.id, group)]
         }
-        _ => vec![store::build(kind, &whole)],
+        ("guardian", [guardian]) => vec![row, state_keys::identity::ward(guardian, &patient.id)],
+        ("sharing", [id]) => vec![row, of("link", id)],
+        _ => vec![row],
     };
-    policy::protect(context, &patient.msp, &keys)
+    let mut stored = Vec::new();
+    for key in keys {
+        if context.stub().peek_state(&key)?.is_some() {
+            stored.push(key);
+        }
+    }
+    policy::protect(context, &patient.msp, &stored)
 }
 
 fn refuse_home_patient(context: &mut Context<'_>, patient: &Id) -> Result<(), ContractError> {

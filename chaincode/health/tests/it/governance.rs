@@ -22,8 +22,8 @@ use crate::{
     money::{Bank, assert_conserved},
     people,
     town::{
-        Person, Town, YEAR, add_record, grant_to, new_record, open, random_bytes, random_id,
-        register,
+        Person, Town, YEAR, add_record, appoint, grant_to, new_record, open, random_bytes,
+        random_id, register,
     },
 };
 
@@ -166,6 +166,40 @@ fn a_patient_moves_with_records_grants_and_the_policies_of_their_keys() {
     let record = new_record(&patient.id).to_string();
     town.refused(&author.identity, &["records:Add", &record], "CR-CC-030");
     assert_eq!(open(&mut town, &doctor, &records[0], "TREAT").decision, Decision::Permit);
+}
+
+#[test]
+fn guardians_contacts_and_ended_access_move_to_the_new_hospital() {
+    let orgs = ["HospitalAMSP", "HospitalBMSP", "InsurerMSP", "ResearchMSP"];
+    let orgs = orgs.map(|msp| MspId::new(msp).unwrap());
+    for limit in ["1", "2", "50"] {
+        let mut town = Town::new();
+        people!(town: patient, other_patient, author, doctor);
+        let admin_b = town.admin_b.clone();
+        let contacts = json!({"contacts": [doctor.id, author.id], "needed": 2}).to_string();
+        let _: Value = town.ok(&patient.identity, &["identity:SetRecovery", &contacts]);
+        for reader in [&doctor, &author] {
+            grant_to(&mut town, &patient, &reader.id, "TREAT");
+            let _: Value = town.ok(&patient.identity, &["consent:EndAccess", &reader.id]);
+        }
+        appoint(&mut town, &other_patient, &patient);
+        let tables_under = |town: &Town, org: &MspId| {
+            let policy = home_and_one_other(org, &orgs);
+            let rows = town.ledger.state().iter().filter(|(_, value)| value.policy == policy);
+            let keys =
+                rows.map(|((_, key), _)| key).filter(|key| key.contains(patient.id.as_str()));
+            Vec::from_iter(keys.map(|key| split(key).unwrap().0.to_owned()))
+        };
+        let _: Value = town.ok(&patient.identity, &["records:Transfer", "HospitalBMSP"]);
+        let _: Value = town.ok(&admin_b, &["records:AcceptTransfer", &patient.id]);
+        let move_on = ["records:MoveOn", &patient.id, limit];
+        assert!((0..30).any(|_| town.ok::<Move>(&admin_b, &move_on).is_done()));
+        assert_eq!(tables_under(&town, &orgs[0]), Vec::<String>::new());
+        let moved = tables_under(&town, &orgs[1]);
+        for table in ["guardian", "ward", "contacts", "accessend"] {
+            assert!(moved.iter().any(|it| it == table), "{table}");
+        }
+    }
 }
 
 #[test]
