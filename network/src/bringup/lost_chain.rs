@@ -1,6 +1,6 @@
 //! Gives the chain back to orderers that have lost it, before they start (decision 41).
 //!
-//! Place in the flow: the first step of `start`, and of a host's orderer. An orderer without data begins with the genesis block. If most consenters
+//! Place in the flow: the first step of `start`, and of an orderer. An orderer without data begins with the genesis block. If most consenters
 //! did that, they would order a second chain beside the one that followers and peers hold. So they first get the blocks
 //! that the other nodes in this network directory have.
 
@@ -41,14 +41,9 @@ enum NotCopied {
 /// Copies blocks to the consenters among `starting`, on each channel that most of this directory's consenters have lost.
 pub(super) fn restore(file: &NetworkFile, starting: &[&NodeEntry], output: Output) -> Outcome<()> {
     for channel in &file.channels {
-        let orders = |node: &&NodeEntry| channel.orderers.contains(&node.name);
-        let mut lost = Vec::new();
-        for node in starting.iter().copied().filter(orders) {
-            let is_lost = Import::is_needed(&node.data_dir, &channel.name);
-            lost.extend(is_lost.map_err(|it| Failure::node(&node.name, &it))?.then_some(node));
-        }
-        if 2 * lost.len() <= file.nodes.iter().filter(orders).count() {
-            continue; // the others still have their Raft logs, and bring these up to date
+        let lost = lost_majority(file, channel, starting)?;
+        if lost.is_empty() {
+            continue;
         }
         let others = file.nodes_of("orderer").chain(file.nodes_of("peer"));
         for holder in others.filter(|node| lost.iter().all(|it| it.name != node.name)) {
@@ -59,18 +54,33 @@ pub(super) fn restore(file: &NetworkFile, starting: &[&NodeEntry], output: Outpu
     Ok(())
 }
 
-/// Copies the blocks of a host's peer for each channel that its orderer would otherwise begin again from the genesis block.
+/// The consenters among `nodes` that have lost a channel. Empty unless they are most of this directory's, because Raft restores a minority.
+fn lost_majority<'a>(
+    file: &NetworkFile,
+    channel: &ChannelEntry,
+    nodes: &[&'a NodeEntry],
+) -> Outcome<Vec<&'a NodeEntry>> {
+    let orders = |node: &&NodeEntry| channel.orderers.contains(&node.name);
+    let mut lost = Vec::new();
+    for node in nodes.iter().copied().filter(orders) {
+        let is_lost = Import::is_needed(&node.data_dir, &channel.name);
+        lost.extend(is_lost.map_err(|it| Failure::node(&node.name, &it))?.then_some(node));
+    }
+    Ok(if 2 * lost.len() > file.nodes.iter().filter(orders).count() { lost } else { Vec::new() })
+}
+
+/// Copies the blocks of the directory's other nodes for each channel that an orderer would otherwise begin again from the genesis block.
 pub(crate) fn restore_own(file: &NetworkFile, config: &NodeConfig) -> Outcome<()> {
     let Ok(orderer) = file.own_node(&config.name) else { return Ok(()) };
+    let orderers = Vec::from_iter(file.nodes_of("orderer"));
     let was_interrupted = orderer.data_dir.with_file_name(SCRATCH).exists();
     for channel in file.channels.iter().filter(|it| config.channels.contains(&it.genesis_file)) {
-        let is_lost = channel.orderers.contains(&orderer.name)
-            && (was_interrupted || !log_of(orderer, &channel.name).exists())
-            && Import::is_needed(&orderer.data_dir, &channel.name)
-                .map_err(|it| Failure::node(&orderer.name, &it))?;
-        for peer in file.nodes_of("peer").filter(|_| is_lost) {
-            // A supervisor can start the peer at any moment.
-            restore_from((peer, true), channel, &[orderer], &|it| tracing::warn!("{it}"))?;
+        let is_lost = (was_interrupted || !log_of(orderer, &channel.name).exists())
+            && lost_majority(file, channel, &orderers)?.iter().any(|it| it.name == orderer.name);
+        let holders = file.nodes_of("peer").chain(file.nodes_of("orderer"));
+        for holder in holders.filter(|it| is_lost && it.name != orderer.name) {
+            // A supervisor can start that node at any moment.
+            restore_from((holder, true), channel, &[orderer], &|it| tracing::warn!("{it}"))?;
         }
     }
     Ok(())

@@ -25,6 +25,7 @@ use super::watch;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::node::failure::stopped;
+use crate::renewal::automatic::directory_of;
 
 /// Runs the orderer until it is told to end or cannot go on.
 pub(super) async fn run(config: &NodeConfig, path: &Path, observed: &Observed) -> Outcome<()> {
@@ -32,8 +33,8 @@ pub(super) async fn run(config: &NodeConfig, path: &Path, observed: &Observed) -
     let genesis = config.genesis_blocks()?;
     let identity = config.identity()?;
     let host = host_of(path);
-    if let Some(host) = &host {
-        crate::bringup::lost_chain::restore_own(&host.read()?, config)?;
+    if let Some(file) = directory_of(path).and_then(|it| it.read().ok()) {
+        crate::bringup::lost_chain::restore_own(&file, config)?;
     }
     let settings =
         Config { asks_for_readmission: host.is_some(), ..orderer_config(config, &identity)? };

@@ -137,6 +137,35 @@ fn an_orderer_that_left_joins_by_the_configuration_in_force_and_not_by_the_first
     becomes(dir, "orderer2", ("follower", "active"));
 }
 
+/// Nodes that run without `network up`, until this is dropped.
+struct Supervised(Vec<std::process::Child>);
+
+impl Supervised {
+    /// Returns when they order transactions.
+    fn start_orderers(&mut self, network: &Running) {
+        for name in ["orderer1", "orderer2", "orderer3"] {
+            let config = format!("{}/nodes/{name}/node.toml", network.dir());
+            let mut command = network.program(env!("CARGO_BIN_EXE_carecord"));
+            self.0.push(
+                command.args(["node", "run", "orderer", "--config", &config]).spawn().unwrap(),
+            );
+        }
+        let since = std::time::Instant::now();
+        while let Err(error) = network.attempt("chaincode invoke --as client-a bench put ready 1") {
+            assert!(since.elapsed().as_secs() < 60, "{error}");
+            std::thread::sleep(std::time::Duration::from_millis(200));
+        }
+    }
+}
+
+impl Drop for Supervised {
+    fn drop(&mut self) {
+        for node in &mut self.0 {
+            let _ = node.kill().and_then(|()| node.wait());
+        }
+    }
+}
+
 #[test]
 fn orderers_that_all_lost_their_data_go_on_after_the_last_block_of_the_peers() {
     let network = Running::up("bench.toml");
@@ -147,10 +176,11 @@ fn orderers_that_all_lost_their_data_go_on_after_the_last_block_of_the_peers() {
     let hashes = |blocks: &[serde_json::Value]| {
         Vec::from_iter(blocks.iter().map(|block| block["header_hash"].as_str().unwrap().to_owned()))
     };
-    // First while the peers keep running, then with the whole network down.
-    for (round, downs) in
-        [vec!["--node orderer1", "--node orderer2", "--node orderer3"], vec![""]].iter().enumerate()
-    {
+    // While the peers keep running, with the whole network down, and started one by one as a supervisor does.
+    let orderers = ["--node orderer1", "--node orderer2", "--node orderer3"].as_slice();
+    let rounds = [(orderers, false), ([""].as_slice(), false), (orderers, true)];
+    let mut supervised = Supervised(Vec::new());
+    for (round, (downs, is_supervised)) in rounds.into_iter().enumerate() {
         network.run(&format!("chaincode invoke --as client-a bench put before {round}"));
         let (height, before) = blocks("orderer1");
         for down in downs {
@@ -159,7 +189,11 @@ fn orderers_that_all_lost_their_data_go_on_after_the_last_block_of_the_peers() {
         for node in nodes(network.dir()).iter().filter(|node| node["role"] == "orderer") {
             std::fs::remove_dir_all(node["data_dir"].as_str().unwrap()).unwrap();
         }
-        network.run("network up --detach");
+        if is_supervised {
+            supervised.start_orderers(&network);
+        } else {
+            network.run("network up --detach");
+        }
         network.run(&format!("chaincode invoke --as client-a bench put after {round}"));
         let (new_height, after) = blocks("orderer1");
         assert!(new_height > height);
