@@ -19,10 +19,14 @@ pub(crate) const RELAYED: usize = 900;
 pub(crate) const RELAYED_TO_END: usize = 300;
 /// How long such a call waits for one.
 pub(crate) const PLACE_PATIENCE: Duration = Duration::from_secs(10);
-/// Calls of one user that are under way or wait for a slot.
-pub(crate) const RELAYED_PER_USER: usize = 150;
-/// With this many, a user can only finish operations that have begun.
-pub(crate) const BEGINNING_PER_USER: usize = 100;
+/// How often it looks for one meanwhile.
+pub(crate) const SLOT_POLL: Duration = Duration::from_millis(50);
+/// One user may hold this fraction of the slots that the others leave.
+pub(crate) const USER_SHARE: (usize, usize) = (1, 6);
+/// One IP address may hold this fraction of what the others leave of [`HELD_BYTES`].
+pub(crate) const ADDRESS_SHARE: (usize, usize) = (3, 4);
+/// The portal recognises at least this many of the transactions that it has last submitted.
+pub(crate) const SUBMISSIONS_KEPT: usize = 50_000;
 /// How long a gateway is given, as gRPC writes it.
 pub(crate) const GATEWAY_PATIENCE: &str = "30S";
 /// One call's request: a record of 32 MiB, sealed and in frames.

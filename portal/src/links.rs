@@ -24,7 +24,6 @@ use parking_lot::Mutex;
 use serde::Deserialize;
 use serde_json::json;
 use sha2::{Digest, Sha256};
-use tokio::sync::OwnedSemaphorePermit;
 
 use crate::Portal;
 use crate::codes::reference;
@@ -32,7 +31,9 @@ use crate::limits::{
     OPENING, SWEEP_PAUSE_FACTOR, SWEEP_PAUSE_MAX, SWEEP_PAUSE_MIN, TICKET, TICKETS,
 };
 use crate::refusal::{Answer, Refusal};
+use crate::relay::Memory;
 use crate::signed::{Plain, Signed};
+use crate::visitor::Visitor;
 use copies::{About, Copies, Kind};
 
 /// The sealed files, and who may fetch one.
@@ -68,7 +69,7 @@ pub(crate) struct Asked {
 }
 
 /// Bytes that count as held until they are sent.
-struct Held(Vec<u8>, #[expect(dead_code, reason = "it is only held")] OwnedSemaphorePermit);
+struct Held(Vec<u8>, #[expect(dead_code, reason = "it is only held")] Memory);
 
 impl AsRef<[u8]> for Held {
     fn as_ref(&self) -> &[u8] {
@@ -162,6 +163,7 @@ pub(crate) async fn manifest(
 pub(crate) async fn file(
     State(portal): State<Arc<Portal>>,
     Path(name): Path<String>,
+    visitor: Visitor,
 ) -> Answer<Response> {
     let link = portal.links.tickets.lock().get(&name).map(|it| it.link.clone());
     if !serves(&portal, &link.ok_or(Refusal::Gone)?).await? {
@@ -172,7 +174,8 @@ pub(crate) async fn file(
         let named =
             |it: &Ticket| (it.given.elapsed() < TICKET).then(|| copies.path(&it.link, it.file));
         let path = tickets.lock().get(&name).and_then(named).ok_or(Refusal::Gone)?;
-        let place = portal.relayed.hold(path.metadata().map_err(|_| Refusal::Gone)?.len())?;
+        let size = path.metadata().map_err(|_| Refusal::Gone)?.len();
+        let place = portal.relayed.hold(visitor.address, size)?;
         tickets.lock().remove(&name).ok_or(Refusal::Gone)?;
         Ok(Bytes::from_owner(Held(std::fs::read(path).map_err(|_| Refusal::Gone)?, place)))
     };

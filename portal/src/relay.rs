@@ -1,32 +1,30 @@
 //! gRPC-Web in, gRPC out: signed bytes go to a peer as they are, and its answer comes back as it is.
 
+mod places;
+mod pool;
 mod signer;
-mod users;
 
 use std::convert::Infallible;
 use std::sync::Arc;
 
-use axum::body::{Body, to_bytes};
+use axum::body::Body;
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, HeaderValue, Request, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
-use carecord_health::ids::KeyHash;
 use futures::{StreamExt, TryFutureExt, stream};
 use http_body_util::{BodyStream, Full};
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::transport::Channel;
 use tower::ServiceExt;
 
 use crate::Portal;
 use crate::devices::Token;
-use crate::limits::{
-    BEGINNING_PER_USER, GATEWAY_PATIENCE, HELD_BYTES, PLACE_PATIENCE, QUESTION_BYTES, RELAYED,
-    RELAYED_BYTES, RELAYED_PER_USER, RELAYED_TO_END,
-};
+use crate::limits::{GATEWAY_PATIENCE, RELAYED_BYTES};
 use crate::refusal::{Answer, Refusal};
-use users::{UserCall, Users};
+use crate::visitor::Visitor;
+use places::Slot;
+pub(crate) use places::{Memory, Places};
 
 /// What people's clients call; each takes only requests that are signed.
 const RELAYED_CALLS: [(&str, &[&str]); 2] = [
@@ -36,52 +34,15 @@ const RELAYED_CALLS: [(&str, &[&str]); 2] = [
         &["Put", "Get", "PutWraps", "ReleaseWrap", "ReleaseShare", "Chart", "Cards"],
     ),
 ];
-const BEGINNING: [&str; 3] = ["Evaluate", "Endorse", "Put"];
 const WEB: [(header::HeaderName, &str); 1] = [(header::CONTENT_TYPE, "application/grpc-web+proto")];
 const TRAILERS: u8 = 0x80;
 const UNAVAILABLE: &str = "14";
-
-/// What a call holds until its response has ended.
-type Slot = (OwnedSemaphorePermit, UserCall);
-
-pub(crate) struct Places {
-    users: Users,
-    calls: Arc<Semaphore>,
-    bytes: Arc<Semaphore>,
-}
-
-impl Places {
-    pub(crate) fn new() -> Self {
-        Self {
-            users: Users::default(),
-            calls: Arc::new(Semaphore::new(RELAYED)),
-            bytes: Arc::new(Semaphore::new(HELD_BYTES)),
-        }
-    }
-
-    /// Room for so many bytes in memory.
-    pub(crate) fn hold(&self, bytes: u64) -> Answer<OwnedSemaphorePermit> {
-        let counted = if bytes > QUESTION_BYTES as u64 { bytes } else { 0 };
-        let counted = u32::try_from(counted).unwrap_or(u32::MAX);
-        Arc::clone(&self.bytes).try_acquire_many_owned(counted).map_err(|_| Refusal::Busy)
-    }
-
-    async fn take(&self, method: &str, user: &KeyHash) -> Answer<Slot> {
-        let begins = BEGINNING.contains(&method);
-        let call =
-            self.users.count(user, if begins { BEGINNING_PER_USER } else { RELAYED_PER_USER })?;
-        if begins && self.calls.available_permits() <= RELAYED_TO_END {
-            return Err(Refusal::Busy);
-        }
-        let place = tokio::time::timeout(PLACE_PATIENCE, Arc::clone(&self.calls).acquire_owned());
-        place.await.ok().and_then(Result::ok).map(|it| (it, call)).ok_or(Refusal::Busy)
-    }
-}
 
 /// A request is whole before it takes a place: who sends slowly holds up neither the portal nor a peer.
 pub(crate) async fn relay(
     State(portal): State<Arc<Portal>>,
     Path((organisation, service, method)): Path<(String, String, String)>,
+    visitor: Visitor,
     headers: HeaderMap,
     body: Body,
 ) -> Answer<Response> {
@@ -91,16 +52,14 @@ pub(crate) async fn relay(
     let peer = view.peers.get(&organisation).filter(|_| is_relayed);
     let peer = peer.ok_or(Refusal::Malformed("no such organisation or call"))?;
     let length = length(&headers)?;
-    let _held = portal.relayed.hold(length.into())?;
-    let body = to_bytes(body, length as usize)
-        .await
-        .map_err(|_| Refusal::Malformed("the request is cut short"))?;
+    let (body, _memory) = portal.relayed.receive(visitor.address, body, length).await?;
     let signer = signer::key_of(&method, &body)
         .ok_or(Refusal::Malformed("the request has no readable certificate"))?;
     let token = Token::in_headers(&headers)?;
     // Only a user's own devices may use up their slots, and a device can be signed out while it waits for one.
     portal.devices.admit(&signer, token.as_ref())?;
-    let place = portal.relayed.take(&method, &signer).await?;
+    let tx_id = signer::transaction_of(&method, &body).unwrap_or_default();
+    let place = portal.relayed.take(&method, &signer, tx_id).await?;
     portal.devices.admit(&signer, token.as_ref())?;
     let mut request = Request::post(format!("/{service}/{method}"));
     if service == RELAYED_CALLS[0].0 {
@@ -138,11 +97,14 @@ async fn unless_unavailable<B>(answer: Response<B>) -> Result<Response<B>, tonic
 /// For another request that is large.
 pub(crate) async fn held(
     State(portal): State<Arc<Portal>>,
+    visitor: Visitor,
     request: Request<Body>,
     next: Next,
 ) -> Answer<Response> {
-    let _held = portal.relayed.hold(length(request.headers())?.into())?;
-    Ok(next.run(request).await)
+    let (head, body) = request.into_parts();
+    let length = length(&head.headers)?;
+    let (body, _memory) = portal.relayed.receive(visitor.address, body, length).await?;
+    Ok(next.run(Request::from_parts(head, Body::from(body))).await)
 }
 
 fn length(headers: &HeaderMap) -> Answer<u32> {
@@ -182,25 +144,4 @@ fn trailers(headers: &HeaderMap) -> Bytes {
         .map(|(name, it)| [name.as_ref(), &b":"[..], it.as_bytes(), b"\r\n"].concat());
     let lines = Vec::from_iter(lines.flatten());
     [&[TRAILERS], &(lines.len() as u32).to_be_bytes()[..], &lines].concat().into()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[tokio::test]
-    async fn one_user_leaves_slots_for_others_and_can_finish_what_has_begun() {
-        let [eager, other] = ["a", "b"].map(|it| KeyHash::new(it.repeat(64)).unwrap());
-        let (places, mut held) = (Places::new(), Vec::new());
-        for (method, limit) in [("Endorse", BEGINNING_PER_USER), ("CommitStatus", RELAYED_PER_USER)]
-        {
-            while let Ok(slot) = places.take(method, &eager).await {
-                held.push(slot);
-            }
-            assert_eq!(held.len(), limit);
-        }
-        assert!(places.take("Endorse", &other).await.is_ok());
-        held.clear();
-        assert!(places.take("Endorse", &eager).await.is_ok());
-    }
 }

@@ -15,13 +15,25 @@ const FIELDS_MAX: usize = 4_096;
 
 /// The hash of the signer's public key. `body` is the request's gRPC frames.
 pub(super) fn key_of(method: &str, body: &[u8]) -> Option<KeyHash> {
-    let (length, rest) = body.strip_prefix(&[0_u8])?.split_first_chunk::<4>()?;
-    let mut message = rest.get(..usize::try_from(u32::from_be_bytes(*length)).ok()?)?;
-    for number in path_to_identity(method) {
-        message = only_field(message, *number)?;
-    }
+    let message = field_at(body, path_to_identity(method))?;
     let pem = only_field(message, 2).filter(|it| it.len() <= PEM_BYTES_MAX)?;
     key_in(std::str::from_utf8(pem).ok()?)
+}
+
+/// The transaction id that a `Submit` or a `CommitStatus` names.
+pub(super) fn transaction_of<'a>(method: &str, body: &'a [u8]) -> Option<&'a [u8]> {
+    match method {
+        "Submit" => field_at(body, &[1]),
+        "CommitStatus" => field_at(body, &[1, 1]),
+        _ => None,
+    }
+}
+
+/// Follows field numbers into the first message of `body`.
+fn field_at<'a>(body: &'a [u8], path: &[u64]) -> Option<&'a [u8]> {
+    let (length, rest) = body.strip_prefix(&[0_u8])?.split_first_chunk::<4>()?;
+    let message = rest.get(..usize::try_from(u32::from_be_bytes(*length)).ok()?)?;
+    path.iter().copied().try_fold(message, only_field)
 }
 
 /// The field numbers from a request to its `msp.SerializedIdentity`.
