@@ -13,7 +13,7 @@ use carecord_health::ids::{Id, KeyHash};
 use carecord_sdk::Network;
 use carecord_sdk::deidentify::Secret;
 use carecord_sdk::health::claims::DecisionKey;
-use carecord_sdk::health::{Peers, Person, random_id};
+use carecord_sdk::health::{Peers, Person, id_secret, random_id};
 use carecord_sdk::vault::PeerAt;
 use carecord_sdk::wrap::EncryptionKey;
 use sha2::{Digest, Sha256};
@@ -31,6 +31,8 @@ const ENCRYPTION_FILE: &str = "encryption.key";
 const NEXT_FILE: &str = "encryption.next";
 /// The one before, to which some data keys may still be sealed.
 const FORMER_FILE: &str = "encryption.former";
+/// The [`id_secret`] of each key before that, concatenated.
+const RETIRED_FILE: &str = "ids.secret";
 
 /// What the studies' names for patients come from, and by how many days their dates are moved.
 const STUDIES_FILE: &str = "studies.secret";
@@ -114,6 +116,12 @@ impl Wallet {
         let (new, old) = (key_in(&next)?, key_in(&present)?);
         // Of an exchange that broke off before its last step: the former key is in its place already.
         if new.public() != old.public() {
+            if former.exists() {
+                let mut secrets = retired_secrets(user)?;
+                secrets.push(id_secret(&key_in(&former)?).map_err(|error| from_sdk(&error))?);
+                secrets.dedup();
+                replace_secret(&folder(user).join(RETIRED_FILE), secrets.as_flattened())?;
+            }
             replace_secret(&former, &old.to_bytes())?;
             replace_secret(&present, &new.to_bytes())?;
         }
@@ -184,6 +192,12 @@ pub fn known_id(user: &UserEntry) -> Option<Id> {
     Id::new(text.trim())
 }
 
+fn retired_secrets(user: &UserEntry) -> Outcome<Vec<[u8; 32]>> {
+    let path = folder(user).join(RETIRED_FILE);
+    let bytes = if path.exists() { read_credential(&path)? } else { Vec::new() };
+    Ok(bytes.as_chunks::<32>().0.to_vec())
+}
+
 // === impl Session ===
 
 impl Session {
@@ -218,7 +232,7 @@ impl Session {
             }
         }
         Ok(match wallet.former {
-            Some(former) => person.with_former(former),
+            Some(former) => person.with_former(former).with_retired(&retired_secrets(user)?),
             None => person,
         })
     }

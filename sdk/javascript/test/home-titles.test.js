@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
-import { base64url, Portal, randomId, spkiOf, unhex, utf8 } from "../src/index.js";
+import { all, base64url, Portal, randomId, spkiOf, unhex, utf8 } from "../src/index.js";
 import { fromFolder } from "../src/node/index.js";
 import { caughtUp, lastMove } from "../src/routing/settled.js";
 import { pause } from "../src/wire/patience.js";
@@ -26,6 +26,10 @@ describe("patients on two channels", { skip: HOMES && "creates its own home chan
     const patient = { reference: `Patient/${me.id}` };
     const allergy = { resourceType: "AllergyIntolerance", id: "a", patient, code: { text: name } };
     records[name] = await me.records.add(utf8(JSON.stringify(allergy)), { id, card: { title: name } });
+  }
+
+  async function rotateTwice(name) {
+    for (let round = 0; round < 2; round++) await net.run("key", "rotate", "--as", name);
   }
 
   async function assertTitles(doctor, names) {
@@ -111,13 +115,36 @@ describe("patients on two channels", { skip: HOMES && "creates its own home chan
     assert.deepEqual(revoked, [false, true]);
   });
 
-  test("a grant that is repeated after a key rotation stays one grant", async () => {
+  test("a grant that is repeated after key rotations stays one grant", async () => {
     await admit("rotating");
-    await net.run("key", "rotate", "--as", "rotating");
+    await rotateTwice("rotating");
     await net.run("consent", "grant", "--to", "doctor-b", "--as", "rotating");
     const me = await fromFolder(net.dir, "rotating");
     const [{ id, grantee, verbs, purposes, until }, ...others] = (await me.contracts.consent.listMine("", 10)).items;
     assert.deepEqual([(await me.consent.give({ grantee, verbs, purposes, until })).id, others], [id, []]);
+  });
+
+  test("a referral and a declaration that are repeated after key rotations count once", async () => {
+    const [me, receiver] = await Promise.all(["rotating", "doctor-b"].map((it) => fromFolder(net.dir, it)));
+    const sender = () => fromFolder(net.dir, "doctor-a");
+    const [grantee, until] = [{ subject: (await sender()).id }, Math.floor(Date.now() / 1000) + 3600];
+    const grant = await me.consent.give({
+      grantee,
+      verbs: ["read", "forward"],
+      purposes: ["TREAT"],
+      until,
+      delegate: 1,
+    });
+    const act = async () => {
+      const { consent } = await sender();
+      await net.run("consent", "refer", grant.id, "--to", "doctor-b", "--as", "doctor-a");
+      await consent.refer(grant, receiver.id);
+      return consent.breakGlass(records.mum.owner, "third");
+    };
+    const declared = await act();
+    await rotateTwice("doctor-a");
+    assert.deepEqual(await act(), declared);
+    assert.equal((await all(receiver.contracts.consent.listReferrals)).length, 1);
   });
 
   for (const [moved, names] of [

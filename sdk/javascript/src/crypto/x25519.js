@@ -6,7 +6,8 @@ import { invalid } from "../error.js";
 /** @import { Bytes } from "../bytes.js" */
 /**
  * All that is asked of it, so that it may lie in a device.
- * @typedef {{ public: Bytes, agree(other: Bytes): Promise<Bytes> }} EncryptionKey
+ * `retired` has the id secrets of the keys before the former one, 32 bytes each. They recognise repeats, and decrypt nothing.
+ * @typedef {{ public: Bytes, agree(other: Bytes): Promise<Bytes>, retired?: Bytes }} EncryptionKey
  */
 
 const PKCS8_PREFIX = unhex("302e020100300506032b656e04220420");

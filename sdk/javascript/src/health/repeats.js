@@ -11,10 +11,12 @@ import { withPriority } from "./priority.js";
 import { LIMIT, TAKEN, unlessAbsent } from "./refusals.js";
 import { termsOf } from "./terms.js";
 
+/** @import { Bytes } from "../bytes.js" */
 /** @import { Caller } from "./caller.js" */
 /** @import { Grant, NewGrant, NewReferral } from "./model.js" */
 
 const IDS = "carecord-consent-ids-v1";
+const SECRET_BYTES = 32;
 /** After so many emergencies with one patient and reason, the ids are random. */
 const DECLARATIONS_MAX = 16;
 
@@ -39,37 +41,55 @@ export function grantOnce(me, wish) {
 export async function referOnce(me, wish, priority) {
   const receiver = priority && (await me.receiver(wish.to));
   const terms = termsOf({ ...wish, grantee: { subject: wish.to } });
-  const idFor = await ids(me, `${wish.grant} ${wish.until} ${terms}`);
   const find = (/** @type {string} */ id) => me.contracts.consent.getReferral(id).catch(unlessAbsent);
-  for (let number = 0; ; number++) {
-    const plain = await idFor(number);
-    const id = receiver ? await withPriority(plain, priority, me.keys[0], receiver.public) : plain;
-    const earlier = await find(id);
-    if (earlier?.status === "ended") continue;
-    const orFound = async (/** @type {unknown} */ error) =>
-      (hasCode(error, TAKEN) && (await find(id))) || Promise.reject(error);
-    return earlier ?? me.contracts.consent.refer({ ...wish, id }).catch(orFound);
-  }
+  const firstUnended = async (/** @type {Bytes} */ secret) => {
+    const idFor = ids(me, `${wish.grant} ${wish.until} ${terms}`, secret);
+    for (let number = 0; ; number++) {
+      const plain = await idFor(number);
+      const id = receiver ? await withPriority(plain, priority, me.keys[0], receiver.public) : plain;
+      const earlier = await find(id);
+      if (earlier?.status !== "ended") return { id, earlier };
+    }
+  };
+  const series = await Promise.all((await idSecrets(me)).map(firstUnended));
+  const [{ id }] = series;
+  const orFound = async (/** @type {unknown} */ error) =>
+    (hasCode(error, TAKEN) && (await find(id))) || Promise.reject(error);
+  return series.find((it) => it.earlier)?.earlier ?? me.contracts.consent.refer({ ...wish, id }).catch(orFound);
 }
 
 /** Declares an emergency, unless the caller's with this reason is still running. @param {Caller} me @param {string} patient @param {string} reason */
 export async function declareOnce(me, patient, reason) {
-  const saltOf = async (/** @type {string} */ id) => (await ids(me, `salt ${id}`))(0);
+  const secrets = await idSecrets(me);
+  const saltOf = (/** @type {string} */ id, secret = secrets[0]) => ids(me, `salt ${id}`, secret)(0);
   const declare = async (/** @type {string} */ id) => {
     const salt = await saltOf(id);
     const emergency = { id, patient, reason: hex(await sha256([salt, reason])), full: true };
     return { grant: await me.contracts.consent.breakGlass(emergency), salt };
   };
-  const idFor = await ids(me, `emergency ${patient} true ${reason}`);
-  const series = await Promise.all(Array.from({ length: DECLARATIONS_MAX }, (_, number) => idFor(number)));
-  for (const id of series) {
+  const seriesOf = (/** @type {Bytes} */ secret) => {
+    const idFor = ids(me, `emergency ${patient} true ${reason}`, secret);
+    return Promise.all(Array.from({ length: DECLARATIONS_MAX }, (_, number) => idFor(number)));
+  };
+  const findRunning = async () => {
+    const grants = await me.forPatient(patient, (there) => all(there.contracts.consent.listForMe));
+    for (const secret of secrets) {
+      const series = await seriesOf(secret);
+      const grant = grants.find((it) => it.patient === patient && series.includes(it.id));
+      if (grant) return { grant, salt: await saltOf(grant.id, secret) };
+    }
+    return undefined;
+  };
+  // An id from before a key rotation collides with no new one. A failed look-up must not prevent the access.
+  const earlier = secrets.length > 1 && (await findRunning().catch(() => undefined));
+  if (earlier) return earlier;
+  for (const id of await seriesOf(secrets[0])) {
     try {
       return await declare(id);
     } catch (error) {
       if (!hasCode(error, TAKEN) && !hasCode(error, LIMIT)) throw error;
-      const running = await me.forPatient(patient, (there) => all(there.contracts.consent.listForMe));
-      const grant = running.find((it) => it.patient === patient && series.includes(it.id));
-      if (grant) return { grant, salt: await saltOf(grant.id) };
+      const running = await findRunning();
+      if (running) return running;
       if (hasCode(error, LIMIT)) throw error;
     }
   }
@@ -79,10 +99,9 @@ export async function declareOnce(me, patient, reason) {
 /** @param {Caller} me @param {Omit<NewGrant, "id">} wish @returns {Promise<Grant>} */
 async function grantByTerms(me, wish) {
   const grants = new Map((await all(me.contracts.consent.listMine)).map((it) => [it.id, it]));
-  // A grant from before a key rotation has an id of the former key.
   const series = await Promise.all(
-    me.keys.map(async (key) => {
-      const idFor = await ids(me, `${me.id} ${wish.from ?? ""} ${termsOf(wish)}`, key);
+    (await idSecrets(me)).map(async (secret) => {
+      const idFor = ids(me, `${me.id} ${wish.from ?? ""} ${termsOf(wish)}`, secret);
       const given = [];
       let free = await idFor(0);
       for (let grant = grants.get(free); grant; grant = grants.get(free)) free = await idFor(given.push(grant));
@@ -105,9 +124,16 @@ async function grantByTerms(me, wish) {
 const holdsAs = (me, grant, wish) =>
   !grant.revoked && grant.until > me.gateway.transport.now() / 1000 && termsOf(grant) === termsOf(wish);
 
-/** The series of ids for one subject. @param {Caller} me @param {string} subject */
-async function ids(me, subject, own = me.keys[0]) {
-  const key = await me.secret(IDS, own);
+/** The secret for new ids, then those from before each key rotation. @param {Caller} me */
+async function idSecrets(me) {
+  const secrets = await Promise.all(me.keys.map((key) => me.secret(IDS, key)));
+  const { retired = new Uint8Array() } = me.keys[0];
+  for (let at = 0; at < retired.length; at += SECRET_BYTES) secrets.push(retired.slice(at, at + SECRET_BYTES));
+  return secrets;
+}
+
+/** The series of ids for one subject. @param {Caller} me @param {string} subject @param {Bytes} key */
+function ids(me, subject, key) {
   return async (/** @type {number} */ number) =>
     hex((await hmac(key, [`${mainOf(me.gateway.transport.channel)} ${number} ${subject}`])).subarray(0, 16));
 }

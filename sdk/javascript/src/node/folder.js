@@ -55,10 +55,12 @@ async function walletOf(folder, user, held) {
     return { id, identity: { mspId, certificate, key }, keys: [await encryptionKeyIn((other) => held.agree(other))] };
   }
   const secrets = ["encryption.key", "encryption.former"].flatMap(read);
+  const keys = await Promise.all((secrets.length ? secrets : [random(32)]).map(encryptionKey));
+  keys[0].retired = read("ids.secret")[0];
   return {
     id,
     identity: { mspId, certificate, key: await signingKey(unpem(folder.text(user.key_file))) },
-    keys: await Promise.all((secrets.length ? secrets : [random(32)]).map(encryptionKey)),
+    keys,
     decisions: read("decisions.key")[0] ?? (secrets[0] && (await hmac(secrets[0], ["carecord-decision-key-v1"]))),
   };
 }

@@ -5,6 +5,7 @@
 //!                                             └──► share of custodian 2 ─┴─► data key ──► content
 //! ```
 
+use aws_lc_rs::hmac;
 use carecord_health::consent::{EmergencyMode, EmergencyPreset, Grant, NewEmergency};
 use carecord_health::error::{ABSENT, LIMIT, TAKEN};
 use carecord_health::identity::Custodian;
@@ -64,18 +65,20 @@ impl Person {
         full: bool,
     ) -> Result<Broken, Error> {
         let (key, subject) = (self.id_key()?, format!("emergency {patient} {full} {reason}"));
-        let series =
-            Vec::from_iter((0..DECLARATIONS_MAX).map(|it| self.derived_id(&key, &subject, it)));
-        for id in &series {
-            let refusal = match self.declare(id.clone(), patient, reason, full).await {
+        // An id from before a key rotation collides with no new one. A failed look-up must not prevent the access.
+        if self.former.is_some()
+            && let Ok(Some(running)) = Box::pin(self.running_emergency(patient, &subject)).await
+        {
+            return Ok(running);
+        }
+        for number in 0..DECLARATIONS_MAX {
+            let id = self.derived_id(&key, &subject, number);
+            let refusal = match self.declare(id, patient, reason, full).await {
                 Err(error) if error.is_refused(TAKEN.id) || error.is_refused(LIMIT.id) => error,
                 declared => return declared,
             };
-            let running = Box::pin(self.at(patient).await?.grants_for_me()).await?;
-            if let Some(grant) =
-                running.into_iter().find(|it| it.patient == *patient && series.contains(&it.id))
-            {
-                return Ok(Broken { salt: self.salt_of(&grant.id)?, grant });
+            if let Some(running) = Box::pin(self.running_emergency(patient, &subject)).await? {
+                return Ok(running);
             }
             if refusal.is_refused(LIMIT.id) {
                 return Err(refusal);
@@ -84,8 +87,23 @@ impl Person {
         self.declare(random_id()?, patient, reason, full).await
     }
 
-    fn salt_of(&self, emergency: &Id) -> Result<Id, Error> {
-        Ok(self.derived_id(&self.id_key()?, &format!("salt {emergency}"), 0))
+    async fn running_emergency(
+        &self,
+        patient: &Id,
+        subject: &str,
+    ) -> Result<Option<Broken>, Error> {
+        let running = Box::pin(self.at(patient).await?.grants_for_me()).await?;
+        let keys = self.id_keys()?;
+        Ok(running.into_iter().filter(|it| it.patient == *patient).find_map(|grant| {
+            let key = keys.iter().find(|key| {
+                (0..DECLARATIONS_MAX).any(|it| self.derived_id(key, subject, it) == grant.id)
+            })?;
+            Some(Broken { salt: self.salt_of(key, &grant.id), grant })
+        }))
+    }
+
+    fn salt_of(&self, key: &hmac::Key, emergency: &Id) -> Id {
+        self.derived_id(key, &format!("salt {emergency}"), 0)
     }
 
     async fn declare(
@@ -95,7 +113,7 @@ impl Person {
         reason: &str,
         full: bool,
     ) -> Result<Broken, Error> {
-        let salt = self.salt_of(&id)?;
+        let salt = self.salt_of(&self.id_key()?, &id);
         let hash = hex::encode(sha256(&[salt.as_str().as_bytes(), reason.as_bytes()]));
         let reason = Commitment::new(hash).ok_or(Error::Answer("a commitment of 32 bytes"))?;
         let new = NewEmergency { id, patient: patient.clone(), reason, full };

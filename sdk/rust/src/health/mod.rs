@@ -88,6 +88,7 @@ pub use pools::freeze_batch;
 pub use providing::{Provided, Settled, Tended};
 pub use records::{Content, Opened};
 pub use recovery::KeyChange;
+pub use repeats::id_secret;
 pub use storage::{OpenedChallenge, object_root};
 pub use telemetry::{Sample, Samples};
 pub use uploads::Upload;
@@ -113,6 +114,8 @@ pub struct Person {
     encryption: EncryptionKey,
     /// The key before, to which some data keys may still be sealed.
     former: Option<EncryptionKey>,
+    /// The [`id_secret`] of each key before that.
+    retired: Arc<[[u8; 32]]>,
     /// The peers of all members. Only the holders have a home channel: see [`Self::holds`].
     peers: Peers,
     /// The gateway of each of them.
@@ -139,6 +142,7 @@ impl Person {
             contract,
             encryption,
             former: None,
+            retired: Arc::default(),
             peers,
             elsewhere,
             witnesses: Vec::new(),

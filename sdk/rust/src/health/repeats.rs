@@ -28,6 +28,11 @@ enum Repeat {
 }
 
 impl Person {
+    /// Adds the [`id_secret`] of each key before the former one, so that repeats are recognised after any number of rotations.
+    pub fn with_retired(self, id_secrets: &[[u8; 32]]) -> Self {
+        Self { retired: id_secrets.into(), ..self }
+    }
+
     /// Like [`Person::give`], but the id of `new` is ignored: if the caller gave the same consent before and it still holds, that
     /// grant is returned, extended if `new` ends later. A consent that ends earlier is a grant of its own.
     pub async fn give_once(&self, new: &NewGrant) -> Result<Grant, Error> {
@@ -87,12 +92,25 @@ impl Person {
             new.delegate,
         );
         let subject = format!("{} {} {terms}", new.grant, new.until);
-        let (key, mut number) = (me.id_key()?, 0);
+        let mut id = new.id.clone();
+        for key in &me.id_keys()? {
+            let exists;
+            (id, exists) = me.unended_referral(key, &subject).await?;
+            if exists {
+                break;
+            }
+        }
+        me.refer(&NewReferral { id, ..new.clone() }).await
+    }
+
+    /// The first id of a series that no ended referral has, and whether an open one has it.
+    async fn unended_referral(&self, key: &hmac::Key, subject: &str) -> Result<(Id, bool), Error> {
+        let mut number = 0;
         loop {
-            let id = me.derived_id(&key, &subject, number);
-            match me.referral(&id).await? {
-                Some(earlier) if earlier.status == ReferralStatus::Ended => number += 1,
-                _ => return me.refer(&NewReferral { id, ..new.clone() }).await,
+            let id = self.derived_id(key, subject, number);
+            match self.referral(&id).await?.map(|it| it.status) {
+                Some(ReferralStatus::Ended) => number += 1,
+                status => return Ok((id, status.is_some())),
             }
         }
     }
@@ -116,21 +134,16 @@ impl Person {
     ) -> Result<Repeat, Error> {
         let from = new.from.map(|from| from.to_string()).unwrap_or_default();
         let subject = format!("{patient} {from} {}", terms_of_new(new));
-        let mut earlier = Vec::new();
-        let mut take_series = |key: hmac::Key| {
+        let (mut earlier, mut id) = (Vec::new(), new.id.clone());
+        for key in &self.id_keys()? {
             let mut number = 0;
             loop {
-                let id = self.derived_id(&key, &subject, number);
-                let Some(at) = grants.iter().position(|grant| grant.id == id) else { break id };
+                id = self.derived_id(key, &subject, number);
+                let Some(at) = grants.iter().position(|grant| grant.id == id) else { break };
                 earlier.push(grants.swap_remove(at));
                 number += 1;
             }
-        };
-        // A grant from before a key rotation has an id of the former key.
-        if let Some(former) = &self.former {
-            take_series(id_key_of(former)?);
         }
-        let id = take_series(self.id_key()?);
         earlier.retain(|grant| holds_as(grant, new) && grant.until <= new.until);
         Ok(match earlier.into_iter().max_by_key(|grant| grant.until) {
             Some(grant) if grant.until == new.until => Repeat::Given(Box::new(grant)),
@@ -146,7 +159,16 @@ impl Person {
 
     /// The key from which the caller's ids follow.
     pub(super) fn id_key(&self) -> Result<hmac::Key, Error> {
-        id_key_of(&self.encryption)
+        Ok(hmac::Key::new(hmac::HMAC_SHA256, &id_secret(&self.encryption)?))
+    }
+
+    /// The keys from before each rotation, and last the present one, which gives new ids.
+    pub(super) fn id_keys(&self) -> Result<Vec<hmac::Key>, Error> {
+        let mut secrets = self.retired.to_vec();
+        for key in self.former.iter().chain([&self.encryption]) {
+            secrets.push(id_secret(key)?);
+        }
+        Ok(secrets.iter().map(|it| hmac::Key::new(hmac::HMAC_SHA256, it)).collect())
     }
 
     pub(super) fn derived_id(&self, key: &hmac::Key, subject: &str, number: usize) -> Id {
@@ -156,9 +178,10 @@ impl Person {
     }
 }
 
-fn id_key_of(key: &EncryptionKey) -> Result<hmac::Key, Error> {
+/// The secret from which the ids of a key's grants, referrals and emergencies are derived. It decrypts nothing.
+pub fn id_secret(key: &EncryptionKey) -> Result<[u8; 32], Error> {
     let secret = hmac::Key::new(hmac::HMAC_SHA256, key.own_secret()?.as_slice());
-    Ok(hmac::Key::new(hmac::HMAC_SHA256, hmac::sign(&secret, IDS.as_bytes()).as_ref()))
+    Ok(hmac::sign(&secret, IDS.as_bytes()).as_ref().try_into().expect("SHA-256 has 32 bytes"))
 }
 
 /// Whether a grant that holds is `new` itself.

@@ -8,7 +8,7 @@ use carecord_health::model::RecordStatus;
 use carecord_health::vocabulary::{Purpose, Role};
 
 use super::records::Access;
-use super::{Person, json};
+use super::{Person, id_secret, json};
 use crate::Error;
 use crate::effect::persist;
 use crate::wrap::{EncryptionKey, SUITE};
@@ -24,7 +24,14 @@ impl Person {
     /// others let the caller read stays readable until the next exchange, if they seal it anew by then ([`Person::repair_wraps`]):
     /// the event `RewrapNeeded` tells their clients.
     pub async fn rotate_key(&self, next: EncryptionKey) -> Result<Self, Error> {
-        let next = Self { encryption: next, former: Some(self.encryption.clone()), ..self.clone() };
+        let retiring = self.former.as_ref().map(id_secret).transpose()?;
+        let retired = self.retired.iter().copied().chain(retiring).collect();
+        let next = Self {
+            encryption: next,
+            former: Some(self.encryption.clone()),
+            retired,
+            ..self.clone()
+        };
         let current = self.agreed_subject(self.id()).await?.encryption_key;
         let current = current.ok_or(OTHER_KEY)?.registration;
         if current.kid == next.kid() {
