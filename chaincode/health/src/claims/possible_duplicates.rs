@@ -31,13 +31,42 @@ pub(super) fn certain(
     providers: &[String],
 ) -> Result<Vec<Id>, ContractError> {
     let mut found = Vec::new();
-    for id in stage.others(context, account, claim, line)? {
+    let uncertain = sharing_only_a_group(context, stage, account, claim, line)?;
+    for id in &stage.others(context, account, claim, line)? - &uncertain {
         let theirs = case::stored_details(context, account, &claim.provider, &id)?.providers;
         if providers.is_empty()
             || theirs.is_empty()
             || theirs.iter().any(|it| providers.contains(it))
         {
             found.push(id);
+        }
+    }
+    Ok(found)
+}
+
+/// The claims that match only by a group of this line, and have another code beside it. 0.3.0 marked a group's code like any other.
+fn sharing_only_a_group(
+    context: &mut Context<'_>,
+    stage: Stage,
+    account: &Account,
+    claim: &Claim,
+    line: &ServiceLine,
+) -> Result<BTreeSet<Id>, ContractError> {
+    let mut found = BTreeSet::new();
+    if line.groups.is_none() {
+        return Ok(found);
+    }
+    let own = ServiceLine { tags: line.own_tags().cloned().collect(), ..line.clone() };
+    let same = stage.others(context, account, claim, &own)?;
+    let has_other_code = |other: &ServiceLine| {
+        other.groups.is_none()
+            && other.tags.iter().any(|it| line.group_tags().contains(it))
+            && other.tags.iter().any(|it| !line.tags.contains(it))
+    };
+    for id in &stage.others(context, account, claim, line)? - &same {
+        let other = case::stored_details(context, account, &claim.provider, &id)?;
+        if other.lines.iter().any(has_other_code) {
+            found.insert(id);
         }
     }
     Ok(found)
@@ -54,13 +83,16 @@ pub(super) fn doubts(
 ) -> Result<Vec<String>, ContractError> {
     let (claim, facility, mut doubts) = (&header.claim, facility_modifier(account), Vec::new());
     for (line, _) in details.lines.iter().zip(decision).filter(|(_, it)| it.is_covered()) {
-        for id in Stage::Covered.others(context, account, claim, &line.widened())? {
+        let uncertain = sharing_only_a_group(context, Stage::Decided, account, claim, line)?;
+        for id in &Stage::Covered.others(context, account, claim, &line.widened())? | &uncertain {
             let other = case::stored_details(context, account, &claim.provider, &id)?;
             let may_repeat = |it: &ServiceLine| match rules {
                 Some(rules) => rules.may_be_one_service(line, it, &facility),
                 None => line.modifiers == it.modifiers && may_be_recoded(line, it),
             };
-            if other.lines.iter().any(|it| it.from == line.from && may_repeat(it)) {
+            if uncertain.contains(&id)
+                || other.lines.iter().any(|it| it.from == line.from && may_repeat(it))
+            {
                 doubts.push(format!("line {} may repeat a service of claim {id}", line.sequence));
                 break;
             }

@@ -141,3 +141,20 @@ fn a_medication_of_the_same_day_in_another_code_system_is_held() {
         assert_eq!(insured.decide(&recoded).totals.allowed, 900);
     }
 }
+
+#[test]
+fn a_claim_without_groups_holds_another_service_of_its_revenue_code() {
+    let with_revenue_code = |mut claim: Bill| {
+        let line = Line { tag: tag("0450"), charge: 0, units: 0, ..claim.lines[0].clone() };
+        claim.lines.push(line);
+        claim
+    };
+    let mut insured = Insured::new();
+    let earlier = insured.process(&with_revenue_code(visit("suture", 900)));
+    let same = with_revenue_code(grouped("suture", "cpt", "0450"));
+    refused(insured.try_file(&same.with("number", "again")), earlier.entry.claim.id.as_str());
+    let other = insured.file(&with_revenue_code(grouped("x-ray", "cpt", "0450")));
+    refused(insured.try_decide(&other), "may repeat a service");
+    insured.change("Release", &other).unwrap();
+    assert_eq!(insured.decide(&other).totals.allowed, 900);
+}
