@@ -50,7 +50,9 @@ test("a type that the EHR does not use may be refused", async (t) => {
   await ask("lacks=asthma");
   await fails(answer(server.url), /--unused Observation/);
   server.mischief = (url) => (url.searchParams.has("category") ? undefined : refusing("Observation")(url));
-  await fails(answer(server.url), /Observation resources only by category/);
+  const [{ narrowedTypes, absentTypes }] = (await run(`question answer ${server.url} --as doctor-a`)).answered;
+  assert.deepEqual([narrowedTypes, absentTypes.includes("Procedure")], [["Observation"], true]);
+  await ask("lacks=asthma");
   server.mischief = refusing("Observation");
   assert.deepEqual(await answer(`${server.url} --unused Observation`), ["lacks=asthma"]);
 });

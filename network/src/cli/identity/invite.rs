@@ -14,7 +14,7 @@ use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::clock::{moment, now_unix_s};
 use crate::codes::Code;
-use crate::error::{Failure, Missing, Outcome};
+use crate::error::{Failure, Outcome};
 use crate::output::Output;
 use crate::people::{self, Invited};
 use crate::session::Session;
@@ -22,8 +22,6 @@ use crate::state::NetworkDir;
 use crate::wallet::Wallet;
 
 const PAUSE: Duration = Duration::from_millis(500);
-/// How often an unknown id is looked up. This host's peer can be behind the one that has just registered it.
-const LOOKUPS_MAX: usize = 4;
 /// A month.
 const HOURS_MAX: i64 = 720;
 
@@ -150,25 +148,16 @@ impl Know {
         if !self.instead {
             contacts::refuse_taken(&dir, &self.name, Some(&id))?;
         }
-        let standing = registered(&Session::open(dir.root())?, &id).await?;
+        let standing = match Session::open(dir.root()) {
+            Ok(session) => Standing::of(&session, &id).await,
+            Err(_) => Standing::Unknown,
+        };
         if standing != Standing::Active {
-            output.note(&format!("the status of this id is {}", standing.text()));
+            output.warning(&format!("the status of this id is {}", standing.text()));
         }
         contacts::add(&dir, &self.name, &id)?;
         let value = json!({"schema": "carecord.contact/v1", "name": self.name, "subject": id, "status": standing});
         output.result(&value, || format!("{} stands for {id} in this folder", self.name));
         Ok(())
     }
-}
-
-/// Refuses an id that the ledger does not have.
-async fn registered(session: &Session, id: &Id) -> Outcome<Standing> {
-    for _ in 0..LOOKUPS_MAX {
-        match Standing::of(session, id).await {
-            Standing::Unregistered => tokio::time::sleep(PAUSE).await,
-            standing => return Ok(standing),
-        }
-    }
-    Err(Failure::missing(Missing::Registration, format!("nobody is registered with the id {id}"))
-        .hint("`carecord identity show NAME` on the user's own machine prints their id and status"))
 }

@@ -69,6 +69,7 @@ fn a_second_invitation_withdraws_the_first_and_a_name_keeps_its_meaning() {
     hosts.refuses("second", &second, &["CR-JOI-009"]);
     assert_eq!(hosts.run("A", "identity register --enrolled")["people"][0]["user"], "zed");
     hosts.refuses("A", &format!("identity know zed {}", "a".repeat(32)), &["refers to"]);
-    hosts.refuses("A", &format!("identity know yan {}", "a".repeat(32)), &["nobody is registered"]);
+    let early = hosts.run("A", &format!("identity know yan {}", "a".repeat(32)));
+    assert_eq!(early["status"], "unregistered");
     hosts.refuses("A", "identity register zed --role patient", &["refers to"]);
 }

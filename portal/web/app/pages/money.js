@@ -1,6 +1,7 @@
 // A user's CARE balance and transactions.
 
 import { randomId } from "../../../../sdk/javascript/src/bytes.js";
+import { unlessOlderPeer } from "../../../../sdk/javascript/src/health/refusals.js";
 import { circlesOf, ifEntered } from "../circles.js";
 import { h } from "../dom.js";
 import { amount, amountField, field, form, personNumber } from "../forms.js";
@@ -22,11 +23,16 @@ export async function page(me) {
   const inCircles = (await Promise.all(circlesOf(me).map((it) => ifEntered(circleRows(me, it))))).flat();
   // Sending the same form again after an error pays once.
   const id = randomId();
+  let attempts = 0;
   const sending = form(
     [field(t("Recipient's account ID"), "to"), amountField(t("Amount"), "amount")],
     t("Send"),
     async (typed) => {
-      await token.transferOnce(id, personNumber(typed.text("to")), amount(typed.text("amount")));
+      const [to, sum] = [personNumber(typed.text("to")), amount(typed.text("amount"))];
+      const sent = token.transferOnce(id, to, sum);
+      // An older peer cannot recognise a repeat, so it gets only the first attempt.
+      if (attempts++) await sent;
+      else if (!(await sent.catch(unlessOlderPeer))) await token.transfer(to, "CARE", sum);
       go(t("Payment sent."));
     },
   );

@@ -25,8 +25,8 @@ use crate::ledger;
 pub(super) struct Answer {
     #[command(flatten)]
     pub(super) caller: Caller,
-    /// Answer even if the source has data for fewer than half of the patients who opted in, lacks a patient who
-    /// is mapped to it, or may have left out a resource type or category.
+    /// Answer even if the source has data for fewer than half of the patients who opted in, or lacks a patient who
+    /// is mapped to it.
     #[arg(long)]
     few: bool,
     /// Resource type of which the EHR keeps no data, so that a refused search for it loses nothing. Repeatable.
@@ -68,9 +68,7 @@ pub(super) async fn answer(step: &Answer, output: Output) -> Outcome<()> {
             members.len()
         ));
         for (question, query) in questions {
-            let omissions =
-                if step.few { Ok(()) } else { census.check_omissions(&query, &step.unused) };
-            if let Err(failure) = census.check_data(&query, &step.unused).and(omissions) {
+            if let Err(failure) = census.check_data(&query, &step.unused) {
                 output.note(&format!("question {} is not answered", question.id));
                 refusal.get_or_insert(failure);
                 continue;
@@ -91,9 +89,17 @@ pub(super) async fn answer(step: &Answer, output: Output) -> Outcome<()> {
                     "question {id}: counted without {types}, of which the source has none"
                 ));
             }
-            answered.push(
-                json!({"question": question.id, "wording": query.wording(), "absentTypes": absent}),
-            );
+            let narrowed = census.narrowed_types(&query);
+            for kind in &narrowed {
+                output.warning(&format!(
+                    "question {}: {kind} resources in unusual categories were not counted. --via bulk reads all",
+                    question.id
+                ));
+            }
+            answered.push(json!({
+                "question": question.id, "wording": query.wording(), "absentTypes": absent,
+                "narrowedTypes": narrowed,
+            }));
         }
     }
     output.result(&json!({"schema": "carecord.answers/v1", "answered": answered}), || {

@@ -26,10 +26,6 @@ pub(super) const CLINICAL_TYPES: [&str; 11] = [
     "Procedure",
 ];
 
-/// From this many people on, a source without any resource of a type in [`USUAL_TYPES`] has probably left it out.
-const USUAL_FROM_PEOPLE: usize = 50;
-const USUAL_TYPES: [&str; 4] = ["Condition", "MedicationRequest", "Observation", "Procedure"];
-
 /// What a source has of a cohort's members.
 #[derive(Default)]
 pub(super) struct Census {
@@ -104,20 +100,10 @@ impl Census {
         CLINICAL_TYPES.into_iter().filter(|it| needs(query, it) && is_absent(it)).collect()
     }
 
-    /// Fails if the source may have left out data without saying so.
-    pub(super) fn check_omissions(&self, query: &Query, unused: &[String]) -> Outcome<()> {
+    /// The types that the query needs, and that the server lists only by category.
+    pub(super) fn narrowed_types(&self, query: &Query) -> Vec<&str> {
         let narrowed = self.gaps.iter().filter(|it| it.cause == Cause::Narrowed);
-        let usual =
-            self.absent_types(query, unused).into_iter().find(|it| USUAL_TYPES.contains(it));
-        let why = match (narrowed.filter_map(Gap::kind).find(|it| needs(query, it)), usual) {
-            (Some(kind), _) => format!("the server lists {kind} resources only by category"),
-            (None, Some(kind)) if self.people.len() >= USUAL_FROM_PEOPLE => {
-                format!("the source has no {kind} resource for any of {} people", self.people.len())
-            }
-            _ => return Ok(()),
-        };
-        Err(Failure::new(Code::PatientsWait, format!("the counts could be wrong, because {why}"))
-            .hint("read the source another way with --via, or add --few if it is complete"))
+        narrowed.filter_map(Gap::kind).filter(|it| needs(query, it)).collect()
     }
 
     /// Fails if the source has withheld data that the query needs. The EHR keeps nothing of the `unused` types.

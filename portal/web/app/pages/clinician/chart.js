@@ -1,5 +1,6 @@
 // A clinician's workspace for one patient: the chart on one side, and the editor on the other.
 
+import { unlessOlderPeer } from "../../../../../sdk/javascript/src/health/refusals.js";
 import { started } from "../../../../../sdk/javascript/src/wire/patience.js";
 import { addForm, isDocument, timeline } from "../../chart.js";
 import { accountOf, closureNotice } from "../../closure.js";
@@ -90,13 +91,16 @@ async function chartPane(health, topic) {
 /** @param {Session} me @param {string} patient */
 function noAccess(me, patient) {
   const ask = async () => {
-    await me.contracts.consent.requestOnce({
+    const { consent } = me.contracts;
+    /** @type {Parameters<typeof consent.request>[0]} */
+    const request = {
       id: randomId(),
       patient,
       verbs: ["read", "submit"],
       purposes: ["TREAT"],
       until: me.now() + MONTH_SECONDS,
-    });
+    };
+    if (!(await consent.requestOnce(request).catch(unlessOlderPeer))) await consent.request(request);
     go(t("Your request was sent to the patient."));
   };
   const ways = actions(

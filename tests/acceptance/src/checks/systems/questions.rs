@@ -104,12 +104,7 @@ async fn answer(
     for (doctor, charts) in [("doctor-a", &charts[..FIRST]), ("doctor-b", &charts[FIRST..])] {
         let file = context.work.join(format!("{doctor}.ndjson"));
         replace_file(&file, charts.concat().as_bytes())?;
-        run(
-            trial,
-            "question answer --unused MedicationRequest --unused Procedure --as",
-            &[doctor, &file.display().to_string()],
-        )
-        .await?;
+        run(trial, "question answer --as", &[doctor, &file.display().to_string()]).await?;
     }
     Ok(())
 }
