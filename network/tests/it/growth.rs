@@ -76,6 +76,13 @@ async fn a_chart_is_shared_in_batches_and_what_is_done_is_not_done_again() {
         .unwrap_err();
     assert!(said.contains(&unknown) && said.contains("1 of 3 records are erased"), "{said}");
     assert_eq!(patient.my_records().await.unwrap().len(), ids.len() - 3);
+    // A listener for `RecordErased` needs one transaction for each record.
+    for (option, some, transactions) in [("", &ids[3..5], 2), (" --batch", &ids[5..7], 1)] {
+        network.run(&format!("record erase{option} --as alice {}", some.join(" ")));
+        let mut log = patient.my_audit().await.unwrap();
+        log.retain(|it| it.act == Act::Erase && some.contains(&it.object.to_string()));
+        assert_eq!(log.chunk_by(|one, other| one.tx == other.tx).count(), transactions);
+    }
 }
 
 #[test]

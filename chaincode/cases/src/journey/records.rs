@@ -71,6 +71,7 @@ fn screen(play: &mut Play<'_>) -> Result<(), String> {
     let own = "each patient sets their own";
     play.by("patient").public(own).call("records:StartScreening", |_| args![])?;
     play.by("patient").own().call("records:ListUnscreened", |_| args!["", "10"])?;
+    play.by("specialist").own().call("records:ListWithholding", |_| args!["TREAT", "", "10"])?;
     play.by("specialist")
         .public("a caller without a grant is told that nothing is screened")
         .free(&["patient"])

@@ -77,6 +77,16 @@ fn screening(contract: Contract) -> Contract {
                 .roles(READERS)
                 .errors(&[PERSON, LIMIT]),
         )
+        .function(
+            Function::evaluate(
+                "ListWithholding",
+                "lists the patients whose screening withholds a record from the caller",
+                &["purpose", "after", "limit"],
+                screening::withholding,
+            )
+            .roles(READERS)
+            .errors(&[PERSON, LIMIT, codes::VALUE]),
+        )
 }
 
 fn feeding(contract: Contract) -> Contract {

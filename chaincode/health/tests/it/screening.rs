@@ -5,7 +5,7 @@ use carecord_health::{model::Record, page::Page, records::Screening};
 
 use crate::{
     people,
-    town::{Person, Town, add_record, grant_to, new_record, nobody, opens, random_id},
+    town::{Person, Town, add_record, grant, grant_to, new_record, nobody, opens, random_id},
 };
 
 fn start(town: &mut Town, patient: &Person) {
@@ -25,7 +25,27 @@ fn seen(town: &mut Town, reader: &Person, patient: &Person, id: &str) -> (bool, 
     let told: Screening =
         town.ok(&reader.identity, &["records:GetScreening", &patient.id, "TREAT"]);
     assert!(!told.enabled || !listed.items.is_empty(), "a stranger learns of the screening");
+    assert_eq!(withholding(town, reader).contains(&patient.id), told.withheld);
     (is_open, told.withheld)
+}
+
+fn withholding(town: &mut Town, reader: &Person) -> Vec<String> {
+    let page: Page<String> =
+        town.ok(&reader.identity, &["records:ListWithholding", "TREAT", "", "10"]);
+    page.items
+}
+
+#[test]
+fn a_reader_without_a_personal_grant_is_told_that_all_records_wait() {
+    let mut town = Town::new();
+    people!(town: patient, author, doctor);
+    let known: Value = town.ok(&doctor.identity, &["identity:Get", &doctor.id]);
+    grant(&mut town, &patient, &json!({"org": known["msp"]}), "TREAT");
+    start(&mut town, &patient);
+    let id = add_record(&mut town, &author, &patient.id);
+    assert_eq!(withholding(&mut town, &doctor), [patient.id.as_str()]);
+    release(&mut town, &patient, &id, 1);
+    assert!(withholding(&mut town, &doctor).is_empty());
 }
 
 #[test]

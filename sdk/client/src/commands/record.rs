@@ -5,7 +5,6 @@ pub(super) mod cards;
 pub(super) mod files;
 mod opened;
 mod places;
-mod screening;
 mod search;
 mod withdraw;
 
@@ -77,6 +76,9 @@ enum Command {
         /// Ids of the records. If the command is interrupted, run it again to resume.
         #[arg(required = true)]
         record: Vec<String>,
+        /// Erase up to 100 records in one transaction, which emits one `RecordsErased` event for all of them.
+        #[arg(long)]
+        batch: bool,
     },
     /// Show a record's retention periods and legal holds.
     Kept {
@@ -126,8 +128,8 @@ impl Record {
                 let record = (record.as_deref(), patient.as_deref());
                 caller.placed(open(&caller, &purpose, record, out.as_deref(), output).await)
             }
-            Command::Erase { caller, record } => {
-                caller.placed(erase(&caller, &record, output).await)
+            Command::Erase { caller, record, batch } => {
+                caller.placed(erase(&caller, &record, batch, output).await)
             }
             Command::Kept { caller, record } => caller.placed(kept(&caller, &record, output).await),
             Command::List { caller, purpose } => {
@@ -191,7 +193,7 @@ async fn open(
     Ok(())
 }
 
-async fn erase(caller: &Caller, records: &[String], output: Output) -> Outcome<()> {
+async fn erase(caller: &Caller, records: &[String], batch: bool, output: Output) -> Outcome<()> {
     let session = caller.open()?;
     if caller.role(&session)? == Some(Role::Admin) {
         let cause = "a registrar can erase only a record that their hospital filed in error";
@@ -210,7 +212,11 @@ async fn erase(caller: &Caller, records: &[String], output: Output) -> Outcome<(
     let mut erased = Vec::new();
     let mut ended = Ok(());
     for (person, ids) in places.in_runs(&ids).await? {
-        ended = person.erase_all(&ids, &mut erased).await;
+        ended = if batch {
+            Box::pin(person.erase_in_batches(&ids, &mut erased)).await
+        } else {
+            person.erase_all(&ids, &mut erased).await
+        };
         if ended.is_err() {
             break;
         }

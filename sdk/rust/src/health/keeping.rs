@@ -44,13 +44,9 @@ impl Person {
     /// already the receipts are fetched, so a call that was broken off can be repeated.
     pub async fn erase_all(&self, records: &[Id], erased: &mut Vec<Erased>) -> Result<(), Error> {
         operation(async {
-            for records in records.chunks(RECORDS_PER_REQUEST.min(PAGE_MAX as usize)) {
+            for records in records.chunks(RECORDS_PER_REQUEST) {
                 let (mut tombstones, mut last) = (Vec::new(), None);
                 let erasing = async {
-                    if let Some((all, tx_id)) = Box::pin(self.erase_together(records)).await? {
-                        (tombstones, last) = (all, Some(tx_id));
-                        return Ok(());
-                    }
                     for record in records {
                         let (tombstone, tx_id) = self.tombstone(record).await?;
                         tombstones.push(tombstone);
@@ -63,6 +59,26 @@ impl Person {
                     erased.extend(self.with_receipts(&tombstones, last.as_deref()).await?);
                 }
                 ended?;
+            }
+            Ok(())
+        })
+        .await
+    }
+
+    /// Like [`Person::erase_all`], with up to 100 records in one transaction. Its event is `RecordsErased`, not `RecordErased`.
+    pub async fn erase_in_batches(
+        &self,
+        records: &[Id],
+        erased: &mut Vec<Erased>,
+    ) -> Result<(), Error> {
+        operation(async {
+            for records in records.chunks(RECORDS_PER_REQUEST.min(PAGE_MAX as usize)) {
+                match Box::pin(self.erase_together(records)).await? {
+                    Some((left, tx_id)) => {
+                        erased.extend(self.with_receipts(&left, Some(tx_id.as_str())).await?);
+                    }
+                    None => Box::pin(self.erase_all(records, erased)).await?,
+                }
             }
             Ok(())
         })

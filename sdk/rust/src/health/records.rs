@@ -109,6 +109,14 @@ impl Person {
         self.list("records:ListForMe", &[purpose.as_str().to_owned()]).await
     }
 
+    /// The patients who have records that this list omits, because they wait for screening.
+    pub async fn withholding_patients(&self, purpose: Purpose) -> Result<Vec<Id>, Error> {
+        match self.list("records:ListWithholding", &[purpose.as_str().to_owned()]).await {
+            Err(error) if error.is_of_older_peer() => Ok(Vec::new()),
+            patients => patients,
+        }
+    }
+
     /// Submits `records:Open` and, if it permits, gets the data key released for it.
     pub(super) async fn access(&self, record: &Id, purpose: Purpose) -> Result<Access, Error> {
         let (record, tx_id) = self.permitted(record, purpose).await?;

@@ -10,11 +10,11 @@ use serde_json::json;
 
 use super::parse_id;
 use super::places::Places;
-use super::screening::withholding;
 use crate::clock::moment;
 use crate::codes::Code;
 use crate::commands::target::{Caller, Purposeful};
 use crate::error::{Failure, Outcome};
+use crate::homes::across;
 use crate::output::{Output, table};
 use crate::session::from_sdk;
 use crate::wallet::Names;
@@ -71,10 +71,11 @@ pub(super) async fn list(caller: &Caller, purpose: &Purposeful, output: Output) 
     for (person, openable) in all {
         let (titles, waiting) = futures::join!(
             person.cards_of_list(&openable, purpose),
-            Box::pin(withholding(person, &openable, purpose)),
+            Box::pin(across(person, async |it| it.withholding_patients(purpose).await)),
         );
         match waiting {
-            Ok(patients) => unscreened.extend(patients),
+            // The list of records reports the channels that do not answer.
+            Ok((patients, _)) => unscreened.extend(patients),
             Err(failure) => {
                 output.note(&format!("further records may wait for screening: {}", failure.cause()))
             }
