@@ -27,6 +27,20 @@ impl Cache {
         self.homes.as_ref().filter(|(until, _)| now < *until).map(|(_, homes)| Arc::clone(homes))
     }
 
+    /// A home channel from the last list, however old. Its name stays valid, but its witnesses may have changed.
+    pub(super) fn last_home(&self, channel: &str) -> Option<Home> {
+        self.homes.as_ref()?.1.iter().find(|it| it.channel == channel).cloned()
+    }
+
+    /// Where something was last found, however long ago.
+    pub(super) fn last_place(&self, kind: &'static str, id: &str) -> Option<String> {
+        self.places.get(&(kind, id.to_owned())).map(|(_, channel)| channel.clone())
+    }
+
+    pub(super) fn remove_place(&mut self, kind: &'static str, id: &str) {
+        self.places.remove(&(kind, id.to_owned()));
+    }
+
     pub(super) fn set_homes(&mut self, homes: Arc<[Home]>, now: Instant) {
         self.visited.retain(|channel| homes.iter().any(|it| it.channel == *channel));
         self.homes = Some((now + LIFETIME, homes));

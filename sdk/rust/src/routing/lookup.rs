@@ -20,6 +20,7 @@ use crate::{Contract, Error, Network};
 /// The kind of object that a record is.
 pub(crate) const RECORD: &str = "record";
 const PATIENT: &str = "patient";
+const DEVICE_LINK: &str = "device";
 /// Lists whose entries are usually the subject of the next call, each with their kind.
 const LEARNED_FROM: [(&str, &str); 3] =
     [("records:ListMine", RECORD), ("records:ListForMe", RECORD), ("consent:ListForMe", "grant")];
@@ -101,6 +102,45 @@ impl Router {
             let Some(channel) = channel else { return Ok(None) };
             self.on(&channel).await.map(Some)
         })
+    }
+
+    /// The contract for a repeated transaction on a known home channel, after at most one query.
+    ///
+    /// The gateway chooses the endorsers, so this does not need the current list of holders. `None` calls for the full lookup.
+    pub(super) async fn locate_again(
+        self: &Arc<Self>,
+        target: &Target,
+    ) -> Result<Option<Contract>, Error> {
+        if self.detour.is_some() || self.visited().is_empty() {
+            return Ok(None);
+        }
+        let channel = match target {
+            Target::Own => Some(self.own_channel().await?),
+            Target::Patient(patient) => Some(self.channel_of(patient).await?),
+            Target::Object(DEVICE_LINK, id) => self.unmoved_link(id).await,
+            _ => None,
+        };
+        let home = channel.and_then(|it| self.cache().last_home(&it));
+        Ok(home.map(|it| self.pin(Some(&it))))
+    }
+
+    /// The channel on which a device link was last found, if it still has it.
+    async fn unmoved_link(&self, id: &str) -> Option<String> {
+        let known = self.cache().place(DEVICE_LINK, id, Instant::now());
+        if known.is_some() {
+            return known;
+        }
+        let last = self.cache().last_place(DEVICE_LINK, id)?;
+        let own = self.cache().last_place(PATIENT, self.caller.as_ref()?.as_str())?;
+        // Only the main channel says where a patient's own care is.
+        if own != self.main_name() {
+            return None;
+        }
+        self.cache().remove_place(DEVICE_LINK, id);
+        let network = self.main.gateway.network(&last);
+        has(&network, None, DEVICE_LINK, id).await.ok().filter(|it| *it)?;
+        self.cache().set_place(DEVICE_LINK, id, &last, Instant::now());
+        Some(last)
     }
 
     pub(super) async fn own_channel(&self) -> Result<String, Error> {

@@ -145,7 +145,7 @@ impl Contract {
         self.endorse_after(proposal, &|_| {})
     }
 
-    /// The same. `located` is called as soon as the channel is known.
+    /// The same. `located` is called as soon as the channel is known. The holders that it sees may be out of date.
     pub(crate) fn endorse_after<'a>(
         &'a self,
         proposal: ProposalBuilder,
@@ -157,7 +157,16 @@ impl Contract {
                 let proposal = proposal.on(there.network(), prefix);
                 async move { proposal.build()?.endorse().await }
             };
-            self.route(&proposal.target(), attempt).await
+            let target = proposal.target();
+            let known = match &self.router {
+                Some(router) if !self.is_pinned => router.locate_again(&target).await?,
+                _ => None,
+            };
+            let first = match known {
+                Some(there) => (there, ""),
+                None => self.first_choice(&target).await?,
+            };
+            self.route_from(first, &target, attempt).await
         })
     }
 
@@ -176,7 +185,16 @@ impl Contract {
         target: &Target,
         attempt: impl Fn(Self, &'static str) -> F,
     ) -> Result<T, Error> {
-        let (there, prefix) = self.first_choice(target).await?;
+        let first = self.first_choice(target).await?;
+        self.route_from(first, target, attempt).await
+    }
+
+    async fn route_from<T, F: Future<Output = Result<T, Error>>>(
+        &self,
+        (there, prefix): (Self, &'static str),
+        target: &Target,
+        attempt: impl Fn(Self, &'static str) -> F,
+    ) -> Result<T, Error> {
         match Box::pin(attempt(there.clone(), prefix)).await {
             Err(error) if error.is_wrong_channel() && prefix.is_empty() => {
                 let next = self.second_choice(target, there.network().name()).await?;
