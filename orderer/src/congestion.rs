@@ -11,7 +11,8 @@ use parking_lot::Mutex;
 
 /// A queueing delay above this lengthens the pause between blocks, and one below it shortens the pause.
 const DELAY_TARGET: Duration = Duration::from_millis(20);
-/// The pause is at most this for each other busy channel. A channel that has its orderer to itself never pauses.
+/// The pause is at most this for each other busy channel, or the last queueing delay if that is longer.
+/// A channel that has its orderer to itself never pauses.
 const PAUSE_PER_CHANNEL: Duration = Duration::from_millis(20);
 const PAUSE_MAX: Duration = Duration::from_millis(400);
 /// A lasting rise of the commit time, as after the loss of the nearest follower, becomes usual within about this many blocks.
@@ -75,11 +76,13 @@ impl BlockPacer {
         busy: &BusyChannels,
         now: Instant,
     ) -> Duration {
+        let mut turn = PAUSE_PER_CHANNEL;
         if let Some(cut_at) = self.take_cut(header) {
             let delay = self.queueing_delay(now.duration_since(cut_at));
             self.pause = (self.pause + delay).saturating_sub(DELAY_TARGET);
+            turn = turn.max(delay);
         }
-        let share = PAUSE_PER_CHANNEL.saturating_mul(busy.others(&mut self.counted, now));
+        let share = turn.saturating_mul(busy.others(&mut self.counted, now));
         self.pause = self.pause.min(share).min(PAUSE_MAX);
         self.pause
     }
@@ -130,9 +133,16 @@ mod tests {
     }
 
     #[test]
-    fn the_pause_is_bounded_by_the_number_of_busy_channels() {
-        let pauses = [1, 4, 100].map(|channels| Orderer::new(channels).pause_ms_after(20, 300));
-        assert_eq!(pauses, [0, 60, 400]);
+    fn the_pause_is_bounded_by_the_busy_channels_and_their_delay() {
+        let pauses = [1, 4, 100].map(|channels| Orderer::new(channels).pause_ms_after(20, 130));
+        assert_eq!(pauses, [0, 144, 400]);
+    }
+
+    #[test]
+    fn one_slow_block_causes_only_one_long_pause() {
+        let mut orderer = Orderer::new(4);
+        assert_eq!(orderer.pause_ms_after(1, 380), 280);
+        assert_eq!(orderer.pause_ms_after(1, 80), 60);
     }
 
     #[test]
