@@ -102,7 +102,11 @@ impl Load {
                 .args(["--msp"])
                 .args([own.join("users/client-a@hospital-a.carecord.test/msp")]);
         }
-        serde_json::from_str(&command.succeed(RUN_TIMEOUT).await?.out)
+        let out = command.succeed(RUN_TIMEOUT).await?.out;
+        if self == Self::Health && !is_on_home_channels(&out) {
+            return Err(Failure::new(Code::Short, "the workload did not run on home channels"));
+        }
+        serde_json::from_str(&out)
             .map_err(|error| Failure::new(Code::Short, format!("report of bench: {error}")))
     }
 
@@ -124,6 +128,13 @@ impl Load {
             ),
         }
     }
+}
+
+/// Whether the home channels' blocks have every audit entry of a health run.
+fn is_on_home_channels(report: &str) -> bool {
+    let report: Value = serde_json::from_str(report).unwrap_or_default();
+    let entries = |of: &str| report["homes"]["workload"][of]["audit_entries"].as_u64();
+    entries("homes") > Some(0) && entries("main") == Some(0)
 }
 
 fn health_calls(context: &Context) -> usize {
