@@ -1,8 +1,9 @@
 // portal-load: people of the SDK, whose requests are those of the pages. A request's time is from its start to its whole answer.
 
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { Portal, utf8 } from "../../sdk/javascript/src/index.js";
 import { network, personOf, signUp } from "../../sdk/javascript/test/network.js";
+import { allowManySignUps } from "./people.js";
 
 const PEOPLE = 200;
 const CROWD = 10 * PEOPLE;
@@ -29,18 +30,8 @@ const peakMiB = () =>
 const failures = async (count, work) =>
   (await Promise.allSettled(Array.from({ length: count }, (_, at) => work(at)))).flatMap((it) => it.reason ?? []);
 
-/** All come from one address here. */
-async function raiseTheDaysLimit() {
-  await net.run("network", "down");
-  writeFileSync(
-    `${home}/portal.toml`,
-    readFileSync(`${home}/portal.toml`, "utf8").replace(/codes_a_day = \d+/, "codes_a_day = 100000"),
-  );
-  await net.run("network", "up", "--detach");
-}
-
 try {
-  await raiseTheDaysLimit();
+  await allowManySignUps(net);
   const [portal, people] = [await Portal.at(net.url), []];
   const failed = await failures(PEOPLE, async (at) => {
     const person = await personOf(portal, await signUp(portal, net.url, `+447700900${200 + at}`), AS_PAGES);

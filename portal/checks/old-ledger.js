@@ -1,8 +1,9 @@
 // old-ledger-pages: the first page of a long audit log and of a long patient list, beside those of a tenth of the size.
 
-import { utf8 } from "../../sdk/javascript/src/index.js";
+import { Portal, utf8 } from "../../sdk/javascript/src/index.js";
+import { personOf, signUp } from "../../sdk/javascript/test/network.js";
 import { IS_FULL_SIZE, scaled } from "../../sdk/javascript/test/tier.js";
-import { newUser, share, store, times, userOf } from "./people.js";
+import { allowManySignUps, newUser, share, store, times, userOf } from "./people.js";
 import { check } from "./stage.js";
 
 const [ENTRIES, PATIENTS, ROUNDS] = [scaled(100_000, 2000), scaled(5000, 60), scaled(5, 1)];
@@ -18,14 +19,18 @@ async function fillLog(stage, name, entries) {
   await latest.contracts.records.open(ids[0], "TREAT");
 }
 
+/** Each North American area code has 100 fictional numbers. */
+const phoneOf = (at) => `+1${201 + Math.floor(at / 100)}5550${100 + (at % 100)}`;
+
+/** The patients sign up at the portal, because each user of the directory would cost a process and a longer network file. */
 async function fillLists(stage) {
   const [few, many] = [
     await newUser(stage, "new-doctor", "practitioner"),
     await newUser(stage, "old-doctor", "practitioner"),
   ];
+  const portal = await Portal.at(stage.net.url);
   await times(PATIENTS, async (at) => {
-    const patient = await newUser(stage, `listed-${at}`);
-    patient.gateway.transport = many.gateway.transport;
+    const patient = await personOf(portal, await signUp(portal, stage.net.url, phoneOf(at)), { patienceMs: 60_000 });
     for (const doctor of at % 10 ? [many] : [few, many]) await share(patient, doctor);
     await store(patient, patient, utf8("{}"), { title: `Ann Listed${at}`, kind: "profile" });
   });
@@ -60,6 +65,7 @@ async function reachTheRest(stage) {
 }
 
 await check(async (stage) => {
+  await allowManySignUps(stage.net);
   await fillLog(stage, "new-patient", ENTRIES / 10);
   await fillLog(stage, "old-patient", ENTRIES);
   await fillLists(stage);

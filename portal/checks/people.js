@@ -1,5 +1,6 @@
 // Users and records that a story makes through the SDK, before anybody opens a browser.
 
+import { readFileSync, writeFileSync } from "node:fs";
 import { utf8 } from "../../sdk/javascript/src/index.js";
 import { fromFolder } from "../../sdk/javascript/src/node/index.js";
 
@@ -8,6 +9,14 @@ export const userOf = ({ net }, name) => fromFolder(net.dir, name);
 export async function newUser(stage, name, role = "patient", organisation = "HospitalA") {
   await stage.net.run("identity", "register", name, "--organisation", organisation, "--role", role);
   return userOf(stage, name);
+}
+
+/** All of a check's sign-ups come from one address. This restarts the network. */
+export async function allowManySignUps(net) {
+  const file = `${net.dir}/portals/HospitalA/portal.toml`;
+  await net.run("network", "down");
+  writeFileSync(file, readFileSync(file, "utf8").replace(/codes_a_day = \d+/, "codes_a_day = 100000"));
+  await net.run("network", "up", "--detach");
 }
 
 export const bundle = (...resources) => ({

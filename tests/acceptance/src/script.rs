@@ -27,7 +27,11 @@ pub(super) fn check(context: &Context, room: &str, name: &str) -> Program {
 }
 
 pub(super) async fn verdict(check: Program) -> Outcome<Finding> {
-    let said = check.succeed(PATIENCE).await?;
+    verdict_within(check, PATIENCE).await
+}
+
+pub(super) async fn verdict_within(check: Program, timeout: Duration) -> Outcome<Finding> {
+    let said = check.succeed(timeout).await?;
     let Verdict { figure, wrong } =
         serde_json::from_str(said.out.lines().last().unwrap_or_default())
             .map_err(|_| Failure::new(Code::Short, said.last_words()))?;

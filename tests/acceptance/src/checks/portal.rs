@@ -107,7 +107,7 @@ pub(super) const CHECKS: &[Check] = &[
         group: "portal",
         goal: "A patient with 100,000 audit entries and a doctor with 5,000 patients open their first pages in at most twice \
                the time of those with a tenth",
-        work: |it| Box::pin(script(it, "old-ledger")),
+        work: |it| Box::pin(old_ledger(it)),
     },
     Check {
         name: "portal-load",
@@ -145,6 +145,12 @@ pub(super) const CHECKS: &[Check] = &[
 
 async fn script(context: &Context, name: &str) -> Outcome<Finding> {
     script::verdict(script::check(context, "portal", name)).await
+}
+
+/// The set-up takes over 20,000 transactions.
+async fn old_ledger(context: &Context) -> Outcome<Finding> {
+    const TIMEOUT: std::time::Duration = std::time::Duration::from_secs(3 * 3_600);
+    script::verdict_within(script::check(context, "portal", "old-ledger"), TIMEOUT).await
 }
 
 async fn distance(context: &Context) -> Outcome<Finding> {

@@ -25,7 +25,8 @@ const READ_MIB_MAX: f64 = 10.0;
 const MIB: f64 = (1 << 20) as f64;
 const PEER: &str = "peer";
 const ORDERER: &str = "orderer";
-const TIMEOUT: Duration = Duration::from_secs(600);
+/// The orderer's first start reads and verifies its whole log.
+const TIMEOUT: Duration = Duration::from_secs(1_800);
 const POLL: Duration = Duration::from_millis(1);
 
 /// From the start of a node's process until it has delivered its newest block.

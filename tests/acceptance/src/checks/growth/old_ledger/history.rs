@@ -106,7 +106,9 @@ impl Writer {
         let payload =
             transaction::response_payload(&opened.hash, results, None, success.clone(), id);
         let endorser = self.peer.serialized();
-        let signature = self.peer.sign(&transaction::endorsed_bytes(&payload, &endorser))?.into();
+        let signature: Bytes =
+            self.peer.sign(&transaction::endorsed_bytes(&payload, &endorser))?.into();
+        self.ledger.note_endorsement(payload.clone(), endorser.clone(), signature.clone());
         let endorsement = Some(Endorsement { endorser, signature });
         Ok(ProposalResponse {
             response: Some(success),
