@@ -120,7 +120,13 @@ test("polling finds what others did, once, and leaves the audit log unchanged", 
   const me = await subscriber();
   const polls = [
     newsOf({ id: me.id, role: "patient", person: me.person, now: () => Date.now() / 1000 }),
-    newsOf({ id: doctor.id, role: "practitioner", purpose: "TREAT", contracts: doctor.contracts }),
+    newsOf({
+      id: doctor.id,
+      role: "practitioner",
+      purpose: "TREAT",
+      contracts: doctor.contracts,
+      now: () => Date.now() / 1000,
+    }),
   ];
   const news = () => Promise.all(polls.map((it) => it()));
   assert.deepEqual(await news(), [false, false]);

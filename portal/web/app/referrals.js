@@ -8,8 +8,9 @@ import { button, choice, form, lines, person } from "./forms.js";
 import { contentsOf } from "./health/contents.js";
 import { faint, row, tag } from "./parts.js";
 import { patientLabel } from "./patient-label.js";
+import { recentReferrals } from "./recent.js";
 import { followReferral } from "./referrals-sent.js";
-import { all, hex, jsonIn, list, object, sha256, text, textOf, utf8 } from "./sdk.js";
+import { hex, jsonIn, list, object, sha256, text, textOf, utf8 } from "./sdk.js";
 import { go } from "./shell.js";
 import { day, isoDay, t } from "./texts.js";
 
@@ -89,7 +90,7 @@ export async function referralRows(me) {
     to === me.id &&
     me.now() < grant.until &&
     (status === "offered" || (status === "accepted" && me.now() < at + INBOX_SECONDS));
-  const referrals = (await all(me.contracts.consent.listReferrals)).filter(isOpen);
+  const referrals = (await recentReferrals(me)).filter(isOpen);
   const records = await me.readableOf(...referrals.map((it) => it.grant.patient));
   const rows = referrals.map(async (referral) => {
     const chart = records.filter((it) => it.owner === referral.grant.patient);

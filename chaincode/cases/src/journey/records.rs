@@ -64,6 +64,9 @@ pub(super) fn open(play: &mut Play<'_>) -> Result<(), String> {
     play.by("specialist").call("records:GetFeed", |c| args![c.id("record"), "Wards", "TREAT"])?;
     play.by("specialist").own().call("records:ListForMe", |_| args!["TREAT", "", "10"])?;
     play.by("specialist").own().call("records:ListCharts", |_| args!["TREAT", "", "10"])?;
+    play.by("specialist")
+        .own()
+        .call("records:ListRecentCharts", |_| args!["TREAT", "0", "", "10"])?;
     screen(play)
 }
 

@@ -9,6 +9,7 @@
 //! | `passed` grant, grant | a mark: the second was made by passing the first on |
 //! | `referral` id | [`crate::consent::Referral`] |
 //! | `referred` to, id | a mark |
+//! | `referred` to, a dot and the time of the offer, id | the same mark, once the referral is accepted or ended |
 //! | `request` patient, who, id | the [`crate::consent::Grant`] that is asked for, until it is answered |
 //! | `requestref` id | patient and who of an open request |
 //! | `linked` patient, group, subject | a mark: who is in a group |
@@ -27,7 +28,7 @@
 
 use crate::{
     ids::Id,
-    store::{build, padded},
+    store::{build, closed, padded},
 };
 
 pub(crate) const ENDED: &str = "ended";
@@ -60,6 +61,10 @@ pub(crate) fn referral(id: &Id) -> String {
 
 pub(crate) fn referred(to: &Id, id: &Id) -> String {
     build("referred", &[to.as_str(), id.as_str()])
+}
+
+pub(crate) fn answered(to: &Id, offered: i64, id: &Id) -> String {
+    build("referred", &[to.as_str(), &closed(offered), id.as_str()])
 }
 
 pub(crate) fn request(patient: &Id, who: &Id, id: &Id) -> String {

@@ -184,7 +184,9 @@ pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Referral, Contrac
     Ok(referral)
 }
 
-/// `ListReferrals(after, limit)`: those to the caller.
+/// `ListReferrals(after, limit)`: those to the caller. The answered ones come first, by the time of their offer.
+///
+/// A dot and a time of 20 digits is therefore a bookmark that skips older answered referrals, and no offer.
 pub(super) fn list(
     context: &mut Context<'_>,
     after: String,
@@ -278,6 +280,11 @@ fn of_side(
 fn save(context: &mut Context<'_>, referral: &Referral) -> Result<String, ContractError> {
     let key = keys::referral(&referral.grant.id);
     context.put(&key, referral)?;
+    if referral.status != ReferralStatus::Offered {
+        let (to, id) = (&referral.to, &referral.grant.id);
+        context.delete(&keys::referred(to, id))?;
+        context.put_bytes(&keys::answered(to, referral.at, id), store::MARK)?;
+    }
     let change = ReferralChange { referral: referral.grant.id.clone(), status: referral.status };
     context.event(REFERRAL_CHANGED, &change)?;
     Ok(key)

@@ -114,6 +114,7 @@ pub(super) const ROUTES: &[(&str, Route, &str)] = &[
     ("records", Object("record", at(0, "id")), "AddVersion"),
     ("records", Object("record", at(0, "record")), "SetRetention"),
     ("records", All(Some(1)), "ListForMe ListCharts ListWithholding"),
+    ("records", All(Some(2)), "ListRecentCharts"),
     ("records", All(Some(0)), "ListWritable"),
     ("research", Main, "PublishStudy Approve Suspend Settle Get List Offer ListMine"),
     ("research", Main, "Search AnswerSearch Answers"),

@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use self::{
     Endorsed::{AnyTwo, Hospital},
-    Place::{Field, Key},
+    Place::{Field, Key, LastKey},
 };
 use crate::{ids::Id, store::build};
 
@@ -14,6 +14,7 @@ use crate::{ids::Id, store::build};
 #[derive(Clone, Copy)]
 enum Place {
     Key(usize),
+    LastKey,
     Field(&'static str),
 }
 
@@ -52,7 +53,7 @@ fn moved(table: &str) -> Option<(Place, Parents, Endorsed)> {
         "datakey" => (Field("/record"), RECORD, AnyTwo),
         "givenunder" | "revokedwithouthome" => (Key(0), GRANT, Hospital),
         "passed" => (Key(0), GRANT, AnyTwo),
-        "referred" => (Key(1), &["referral"], AnyTwo),
+        "referred" => (LastKey, &["referral"], AnyTwo),
         "emopen" => (Key(1), &["emergency"], AnyTwo),
         "mandated" => (Key(1), &["mandate"], AnyTwo),
         "tltip" | "tlbatch" | "tlalerts" => (Key(0), DEVICE_LINK, AnyTwo),
@@ -112,6 +113,7 @@ impl Place {
     fn id(self, key: &str, value: &[u8]) -> Option<Id> {
         match self {
             Key(at) => Id::new(*split(key).ok()?.1.get(at)?),
+            LastKey => Id::new(*split(key).ok()?.1.last()?),
             Field(at) => {
                 Id::new(serde_json::from_slice::<Value>(value).ok()?.pointer(at)?.as_str()?)
             }

@@ -16,6 +16,7 @@ use super::{
 use crate::{
     error,
     ids::{Commitment, Id},
+    store::closed,
 };
 
 /// The most ledger state that a patient can have in a move, in bytes of keys and values. Record contents do not count.
@@ -94,7 +95,10 @@ fn follow(row: &KeyValue) -> Vec<Option<Lookup>> {
         ("guardian", &[patient, person]) => {
             vec![key("ward", &[person, patient]), key("grantref", &[field("id")])]
         }
-        ("referral", &[id]) => vec![key("referred", &[field("to"), id])],
+        ("referral", &[id]) => {
+            let offered = closed(value["at"].as_i64().unwrap_or_default());
+            vec![key("referred", &[field("to"), id]), key("referred", &[field("to"), &offered, id])]
+        }
         ("emergency", &[id]) => vec![key("emopen", &[field("by"), id])],
         ("mandate", &[id]) => vec![key("mandated", &[field("auditor"), id])],
         ("sharing", &[_, id]) => vec![key("link", &[id])],

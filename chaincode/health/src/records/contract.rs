@@ -37,6 +37,16 @@ fn whole_charts(contract: Contract) -> Contract {
             .errors(&[PERSON, codes::VALUE]),
         )
         .function(
+            Function::evaluate(
+                "ListRecentCharts",
+                "lists the caller's patients, each with a digest of the readable records that were stored since a time",
+                &["purpose", "since", "after", "limit"],
+                list::recent::list,
+            )
+            .roles(READERS)
+            .errors(&[PERSON, codes::VALUE]),
+        )
+        .function(
             Function::submit("EraseMany", erase, &["recordIds"], erase::erase_many)
                 .roles(PATIENT)
                 .errors(&[PERSON, ABSENT, RETAINED, HELD, LIMIT, codes::VALUE])

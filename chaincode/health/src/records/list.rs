@@ -1,6 +1,7 @@
 //! Lists of records: one's own, and those that others let one open.
 
 pub(super) mod charts;
+pub(super) mod recent;
 
 use carecord_chaincode::{Context, ContractError, codes};
 
@@ -146,6 +147,23 @@ impl Scan {
         self.items.len() == self.limits.0 || self.looked_at >= self.limits.1
     }
 
+    /// Takes one of the patient's records, if the reader may open it.
+    fn record(
+        &mut self,
+        context: &mut Context<'_>,
+        view: &View,
+        id: &Id,
+    ) -> Result<(), ContractError> {
+        self.looked_at += 1;
+        if let Some(record) = context.get::<Record>(&keys::record(id))?
+            && view.sight(context, &record)? == Sight::Open
+            && !lookup::is_of_stopped_study(context, view.reader.role, &record.tags)?
+        {
+            self.items.push(record);
+        }
+        Ok(())
+    }
+
     /// Goes through a patient's records behind `from`; answers the one at which the page ended, if it did.
     fn chart(
         &mut self,
@@ -163,13 +181,7 @@ impl Scan {
             let owned =
                 page::index(context, "owned", &[owner.as_str()], &after, PAGE_MAX as usize)?;
             for id in owned.items.into_iter().flatten().filter_map(Id::new) {
-                self.looked_at += 1;
-                if let Some(record) = context.get::<Record>(&keys::record(&id))?
-                    && view.sight(context, &record)? == Sight::Open
-                    && !lookup::is_of_stopped_study(context, view.reader.role, &record.tags)?
-                {
-                    self.items.push(record);
-                }
+                self.record(context, view, &id)?;
                 if self.is_over() {
                     return Ok(Some(id));
                 }

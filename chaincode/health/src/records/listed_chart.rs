@@ -19,3 +19,17 @@ json_object! {
         pub grants: Vec<Grant>,
     }
 }
+
+json_object! {
+    /// What a reader may open of one patient's recently stored records.
+    pub struct RecentChart {
+        /// The patient.
+        pub owner: Id,
+        /// How many of them are new records. The others have a new version.
+        pub added: u64,
+        /// A hash of their ids and versions.
+        pub digest: String,
+        /// How many versions those records have whose author is not the reader.
+        pub versions_by_others: u64,
+    }
+}

@@ -34,7 +34,7 @@ pub use custody::Custody;
 pub use derived::DERIVED_MAX;
 pub use feeds::{Feed, FeedName};
 pub use holds::{ALONE_SECONDS, HOLDS_MAX, LegalHold};
-pub use listed_chart::ListedChart;
+pub use listed_chart::{ListedChart, RecentChart};
 pub use office::{account::PatientAccount, lists::FiledRecord};
 pub use open::{Attempt, OpenResult};
 pub use retention::{Kept, NewRetention, Retention};

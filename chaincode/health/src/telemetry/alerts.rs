@@ -5,8 +5,9 @@ use carecord_chaincode::{Context, ContractError, codes};
 use crate::{
     error,
     ids::Id,
+    page::{self, Page},
     person,
-    store::MARK,
+    store::{CLOSED, MARK},
     telemetry::{
         events::{ALERT_CHANGED, AlertChange},
         links,
@@ -65,6 +66,8 @@ pub(super) fn acknowledge(context: &mut Context<'_>, id: Id) -> Result<Alert, Co
     waits(&alert)?;
     alert.by = Some(practitioner.id);
     alert.acknowledged = Some(context.now());
+    context.delete(&store::alerts(&link.id, alert.at, &id))?;
+    context.put_bytes(&store::acknowledged(&link.id, alert.at, &id), MARK)?;
     if let Some(mut rule) = rules::find(context, &alert.rule)? {
         rule.waiting = None;
         rules::save(context, &rule)?;
@@ -127,15 +130,25 @@ pub(super) fn list(
     link: Id,
     after: String,
     limit: u32,
-) -> Result<crate::page::Page<Alert>, ContractError> {
+) -> Result<Page<Alert>, ContractError> {
     links::visible(context, &link)?;
-    let limit = crate::page::limit(limit)?;
-    let listed = crate::page::index(context, "tlalerts", &[link.as_str()], &after, limit)?;
+    let (limit, mut bookmarks) = (page::limit(limit)?, Vec::<String>::new());
+    let after = match after.trim_start_matches(CLOSED) {
+        "" => store::WAITING,
+        after => after,
+    };
+    for part in [CLOSED, ""] {
+        let from = format!("{part}{after}");
+        for attributes in page::index(context, "tlalerts", &[link.as_str()], &from, limit)?.items {
+            bookmarks.extend(attributes.join("~").strip_prefix(part).map(str::to_owned));
+        }
+    }
+    bookmarks.sort_unstable();
     let mut items = Vec::new();
-    for attributes in &listed.items {
-        let id = attributes.last().and_then(|id| Id::new(id.as_str()));
+    for bookmark in bookmarks.iter().take(limit) {
+        let id = bookmark.split_once('~').and_then(|(_, id)| Id::new(id));
         let id = id.ok_or_else(|| codes::FAILED.because("an alert's mark cannot be read"))?;
         items.extend(find(context, &id)?);
     }
-    Ok(crate::page::Page { items, next: listed.next })
+    Ok(Page { items, next: bookmarks.get(limit - 1).cloned().unwrap_or_default() })
 }

@@ -1,12 +1,12 @@
 //! The alerts that wait for a practitioner, across all of their patients.
 
-use carecord_chaincode::{Context, ContractError, codes, json_object};
+use carecord_chaincode::{Context, ContractError, json_object};
 
 use crate::{
     consent::lists::granting_patient,
     ids::Id,
     model::Subject,
-    page::{self, Page},
+    page::{self, PAGE_MAX, Page},
     person,
     telemetry::{links, model::Alert, store},
     vocabulary::Verb,
@@ -56,12 +56,20 @@ fn of_link(
     if !links::permits(context, &link, caller, Verb::Notify)? {
         return Ok(open);
     }
-    for attributes in page::whole(context, "tlalerts", &[id.as_str()])? {
-        let id = attributes.last().and_then(|id| Id::new(id.as_str()));
-        let id = id.ok_or_else(|| codes::FAILED.because("an alert's mark cannot be read"))?;
-        let waiting =
-            context.get::<Alert>(&store::alert(&id))?.filter(|it| it.acknowledged.is_none());
-        open.extend(waiting.map(|alert| OpenAlert { patient: link.patient.clone(), alert }));
+    let mut after = store::WAITING.to_owned();
+    while !after.is_empty() {
+        let found = page::picked(
+            context,
+            ("tlalerts", &[id.as_str()]),
+            (after, PAGE_MAX),
+            |context, id| {
+                Ok(context.get::<Alert>(&store::alert(&id))?.filter(|it| it.acknowledged.is_none()))
+            },
+        )?;
+        open.extend(
+            found.items.into_iter().map(|alert| OpenAlert { patient: link.patient.clone(), alert }),
+        );
+        after = found.next;
     }
     Ok(open)
 }

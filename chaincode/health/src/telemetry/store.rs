@@ -9,14 +9,19 @@
 //! | `tlbatch` link, seq | [`super::model::Batch`] |
 //! | `tlrule` id | [`super::model::Rule`] |
 //! | `tlalert` id | [`super::model::Alert`] |
-//! | `tlalerts` link, time, alert | a mark |
+//! | `tlalerts` link, time, alert | a mark. The time of an acknowledged alert begins with a dot |
 
 use carecord_chaincode::key::composite;
 
-use crate::{ids::Id, store::padded};
+use crate::{
+    ids::Id,
+    store::{closed, padded},
+};
 
 pub(super) const LINK: &str = "tllink";
 pub(super) const OF_PATIENT: &str = "tlof";
+/// The bookmark in `tlalerts` that skips the acknowledged alerts, except those that 0.3.0 and earlier stored.
+pub(super) const WAITING: &str = "0";
 
 fn build(object_type: &str, attributes: &[&str]) -> String {
     composite(object_type, attributes).expect("ids hold no reserved character")
@@ -53,4 +58,8 @@ pub(super) fn alert(id: &Id) -> String {
 pub(super) fn alerts(link: &Id, at: i64, alert: &Id) -> String {
     let time = padded(u64::try_from(at).unwrap_or(0));
     build("tlalerts", &[link.as_str(), &time, alert.as_str()])
+}
+
+pub(super) fn acknowledged(link: &Id, at: i64, alert: &Id) -> String {
+    build("tlalerts", &[link.as_str(), &closed(at), alert.as_str()])
 }

@@ -321,3 +321,23 @@ fn a_repeated_request_is_one_request_until_it_is_answered() {
     let _: Value = town.ok(&patient.identity, &["consent:Reject", first.as_str()]);
     assert_ne!(ask(&mut town, &["read"], YEAR / 2), first);
 }
+
+#[test]
+fn the_inbox_skips_old_answered_referrals_and_no_offer() {
+    let mut town = Town::new();
+    people!(town: patient, doctor, other_doctor);
+    let given = forwardable(&mut town, &patient, &doctor, 1);
+    let [old, offer, recent] = [(); 3].map(|()| referral(&town, &given, &other_doctor));
+    let ended = refer(&mut town, &doctor, &other_doctor, &old);
+    let _: Referral = town.ok(&doctor.identity, &["consent:Refer", &offer.to_string()]);
+    town.ledger.now += 100;
+    let bookmark = format!(".{:020}", town.ledger.now);
+    refer(&mut town, &doctor, &other_doctor, &recent);
+    let _: Value = town.ok(&doctor.identity, &["consent:EndReferral", &ended]);
+    let all = [old, recent, offer].map(|it| it["id"].clone());
+    for (after, expected) in [("", &all[..]), (bookmark.as_str(), &all[1..])] {
+        let page: Page<Value> =
+            town.ok(&other_doctor.identity, &["consent:ListReferrals", after, "10"]);
+        assert_eq!(Vec::from_iter(page.items.iter().map(|it| it["grant"]["id"].clone())), expected);
+    }
+}

@@ -10,7 +10,7 @@ use carecord_health::{
     identity::GUARDIANS_MAX,
     model::Tombstone,
     page::Page,
-    records::ListedChart,
+    records::{ListedChart, RecentChart},
 };
 
 use crate::{
@@ -145,6 +145,41 @@ fn a_digest_follows_what_the_reader_sees_and_a_former_patients_chart_is_not_read
     assert_eq!(charts(&mut town), []);
     repeat_rows(&mut town, &record, 100);
     assert!(reads(&mut town, &doctor, &["records:ListForMe", "TREAT", "", "10"]) < 30);
+}
+
+#[test]
+fn the_inbox_follows_recent_records_and_does_not_read_old_ones() {
+    let mut town = Town::new();
+    people!(town: patient, doctor);
+    grant_to(&mut town, &patient, &doctor.id, "TREAT");
+    let old = add_record(&mut town, &patient, &patient.id);
+    town.ledger.now += YEAR / 2;
+    let since = town.ledger.now.to_string();
+    let list = ["records:ListRecentCharts", "TREAT", &since, "", "10"];
+    let [few, many] = [100, 900].map(|more| {
+        repeat_rows(&mut town, &old, more);
+        reads(&mut town, &doctor, &list)
+    });
+    assert_eq!(few, many);
+    let chart =
+        |town: &mut Town| town.ok::<Page<RecentChart>>(&doctor.identity, &list).items.remove(0);
+    let quiet = chart(&mut town);
+    let record = add_record(&mut town, &patient, &patient.id);
+    let changed = chart(&mut town);
+    assert_eq!((quiet.added, changed.added), (0, 1));
+    assert_ne!(quiet.digest, changed.digest);
+    for (function, id, expected) in [
+        ("records:Hide", &record, &quiet),
+        ("records:Unhide", &record, &changed),
+        ("records:Hide", &old, &changed),
+        ("records:Unhide", &old, &changed),
+    ] {
+        let _: Value = town.ok(&patient.identity, &[function, id]);
+        assert_eq!(&chart(&mut town), expected, "{function}");
+    }
+    // Each copy has three audit entries, which is too many to search the log.
+    repeat_rows(&mut town, &record, 700);
+    assert_eq!(chart(&mut town).added, 701);
 }
 
 #[test]

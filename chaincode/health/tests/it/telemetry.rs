@@ -399,6 +399,36 @@ fn an_alert_is_proven_acknowledged_or_escalated_when_its_time_is_over() {
     assert_eq!(alerts["items"].as_array().unwrap().len(), 2);
 }
 
+#[test]
+fn the_inbox_reads_no_acknowledged_alert_and_the_history_keeps_its_order() {
+    let mut ward = Ward::new();
+    let made = ward.make(&ward.samples(10));
+    ward.anchor(&made);
+    let (open, mut raised) = (["telemetry:ListOpenAlerts", "", "10"], Vec::new());
+    let mut reads = Vec::new();
+    for number in 0..7 {
+        ward.town.ledger.now += 1;
+        let rule = ward.set_rule(Severity::Warning);
+        let alert = ward.raise(&rule, &made, number);
+        if number != 2 {
+            let _: Value = ward.town.ok(&ward.doctor.identity, &["telemetry:Ack", &alert]);
+        }
+        raised.push(json!(alert));
+        reads.push(crate::long_life::reads(&mut ward.town, &ward.doctor, &open));
+    }
+    assert_eq!(reads[2], reads[6]);
+    let waiting: Page<Value> = ward.town.ok(&ward.doctor.identity, &open);
+    assert_eq!(Vec::from_iter(waiting.items.iter().map(|it| &it["alert"]["id"])), [&raised[2]]);
+    let (mut listed, mut after) = (Vec::new(), String::new());
+    for _ in 0..4 {
+        let page: Page<Value> =
+            ward.town.ok(&ward.doctor.identity, &["telemetry:ListAlerts", &ward.link, &after, "2"]);
+        listed.extend(page.items.iter().map(|it| it["id"].clone()));
+        after = page.next;
+    }
+    assert_eq!((listed, after.as_str()), (raised, ""));
+}
+
 /// Where a rule fires, told by looking at whole stretches instead of one sample after the other.
 fn reference(samples: &[(i64, i64)], limits: Limits) -> Vec<usize> {
     let out = |n: usize| samples[n].1 < limits.low || samples[n].1 > limits.high;

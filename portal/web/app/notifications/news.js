@@ -1,7 +1,7 @@
 // Whether something new has arrived. It only lists: no record is opened, and nothing is written to the audit log.
 
-import { allCharts } from "../charts.js";
 import { stepOf } from "../entry-kinds.js";
+import { recentCharts, recentFrom, recentReferrals } from "../recent.js";
 import { all, since } from "../sdk.js";
 
 /** @import { Session } from "../session.js" */
@@ -42,9 +42,13 @@ function patientEvents(me) {
 function clinicianEvents(me) {
   /** @type {Map<string, number>} */
   const versions = new Map();
+  const from = recentFrom(me);
   return async () => {
-    const [charts, referrals] = await Promise.all([allCharts(me), all(me.contracts.consent.listReferrals)]);
-    const grown = charts.filter((it) => it.versionsByOthers > (versions.get(it.owner) ?? 0));
+    const [charts, referrals] = await Promise.all([recentCharts(me, from), recentReferrals(me)]);
+    // A chart that appears without a new record has just been shared.
+    const grown = charts.filter(
+      (it) => it.versionsByOthers > (versions.get(it.owner) ?? 0) || (!versions.has(it.owner) && it.added === 0),
+    );
     for (const it of charts) versions.set(it.owner, it.versionsByOthers);
     return [
       ...grown.map((it) => it.digest),

@@ -55,7 +55,7 @@ export const FUNCTIONS = {
   },
   records: {
     submit: "Add AddVersion Hide Unhide Retract Open OpenAndGet OpenMine OpenMany Browse OpenToPass OpenMineToPass Erase Derive SetRetention Hold ReleaseHold Withdraw RequestWithdrawal GrantWrite RevokeWrite Transfer AcceptTransfer MoveOn SetFeed StartScreening StopScreening ReleaseScreened EraseMany",
-    evaluate: "Get History ListMine ListClosedTo ListForMe Tombstone Kept ListWritable Written ListWritten Authored ProveCustody Endangered GetFeed ListUnscreened GetScreening ListCharts",
+    evaluate: "Get History ListMine ListClosedTo ListForMe Tombstone Kept ListWritable Written ListWritten Authored ProveCustody Endangered GetFeed ListUnscreened GetScreening ListCharts ListRecentCharts",
   },
   research: {
     submit: "PublishStudy Approve Suspend Settle Offer Accept Decline Withdraw Contribute Search AnswerSearch",
@@ -99,6 +99,7 @@ export const ROUTES = [
   { route: {"argument":0,"by":"object","kind":"link"}, names: "links:Open links:Get links:Serves" },
   { route: {"argument":0,"by":"object","field":"id","kind":"record"}, names: "records:AddVersion" },
   { route: {"bookmark":1,"by":"all"}, names: "records:ListForMe records:ListCharts research:Collect" },
+  { route: {"bookmark":2,"by":"all"}, names: "records:ListRecentCharts" },
   { route: {"argument":0,"by":"object","field":"record","kind":"record"}, names: "records:SetRetention" },
   { route: {"argument":1,"by":"object","kind":"record"}, names: "research:Contribute" },
   { route: {"argument":0,"by":"object","kind":"device"}, names: "telemetry:AcceptLink telemetry:UnlinkDevice telemetry:GetLink telemetry:ListBatches telemetry:ListAlerts" },

@@ -38,7 +38,7 @@ export async function spanning(query) {
   const starts = homes.filter((it) => !list.isOwn || it.channel === own?.channel).map((it) => [it.channel, after]);
   const bookmarks = { [main.transport.channel]: after, ...Object.fromEntries(starts) };
   const { items, next } = await settled(async () =>
-    joined(query, homes, { ...bookmarks, [LAST_MOVE]: await lastMove(main) }),
+    joined(query, homes, { ...bookmarks, [LAST_MOVE]: await lastMove(main) }, true),
   );
   return encoded(list.bookmark === undefined ? items : { items, next });
 }
@@ -47,13 +47,13 @@ export async function spanning(query) {
 const encoded = (value) => utf8(JSON.stringify(value));
 
 /** @param {Query} query @param {Home[]} homes @param {ReturnType<typeof object>} bookmarks of the channels to ask */
-async function joined(query, homes, bookmarks) {
+async function joined(query, homes, bookmarks, isFirst = false) {
   const { router, main } = query;
   /** @type {MissingHome[]} */
   const missing = [];
   const ask = async (/** @type {Gateway} */ there) => {
     const { channel } = there.transport;
-    if (there.home && bookmarks[channel] === "") await caughtUp(text(bookmarks[LAST_MOVE]), main, there);
+    if (there.home && isFirst && channel in bookmarks) await caughtUp(text(bookmarks[LAST_MOVE]), main, there);
     return channel in bookmarks ? { channel, ...(await pageOf(query, there, text(bookmarks[channel]))) } : undefined;
   };
   const answers = await Promise.all([ask(main), ...homes.map((home) => unlessMissing(main, home, missing, ask))]);

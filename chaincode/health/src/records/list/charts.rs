@@ -45,7 +45,12 @@ pub(crate) fn list(
     Ok(Page { items, next: after })
 }
 
-fn listed(owner: Id, reader: &Id, records: &[Record], grants: Vec<Grant>) -> ListedChart {
+pub(super) fn listed(
+    owner: Id,
+    reader: &Id,
+    records: &[Record],
+    grants: Vec<Grant>,
+) -> ListedChart {
     let mut hash = Sha256::new().chain_update(owner.as_str());
     for record in records {
         hash.update(record.id.as_str());

@@ -1,11 +1,11 @@
-// One check of the inbox. A chart in which nothing waits is not listed again until its digest changes.
+// One check of the inbox. A chart in which nothing waits is not listed again until the digest of its recent records changes.
 
 import { grouped, ownerOf } from "../../../../../sdk/javascript/src/health/chart.js";
-import { allCharts } from "../../charts.js";
 import { arrivalsOf } from "../../health/arrivals.js";
 import { withholding } from "../../health/screening.js";
 import { unseenRecords } from "../../messages/unread.js";
 import { readPrivate, updatePrivate } from "../../private-store.js";
+import { recentCharts } from "../../recent.js";
 import { readableOnce } from "../../visits/schedule.js";
 
 /** @import { Session } from "../../session.js" */
@@ -14,7 +14,7 @@ import { readableOnce } from "../../visits/schedule.js";
 /** @typedef {ReturnType<typeof inboxRound>} Round */
 
 const SETTLED = "inbox-settled";
-/** All charts are listed this often, which also drops what is remembered of old results. */
+/** All charts are listed this often, which finds old messages that have become readable, and drops old results. */
 const SETTLED_SECONDS = 7 * 86_400;
 /** As many as fit into one private value. */
 const SETTLED_MAX = 18_000;
@@ -31,11 +31,11 @@ export function inboxRound(me) {
 
 /** @param {Session} me */
 async function unsettled(me) {
-  const [listed, stored] = await Promise.all([allCharts(me), readPrivate(me, SETTLED)]);
+  const [charts, stored] = await Promise.all([recentCharts(me), readPrivate(me, SETTLED)]);
   const isWhole = !stored || me.now() > stored.since + SETTLED_SECONDS;
   /** @type {Settled} */
   const { since, digests } = isWhole ? { since: me.now(), digests: [] } : stored;
-  const [charts, settled] = [listed.filter((it) => it.records > 0), new Set(digests)];
+  const settled = new Set(digests);
   await me.forgetOthers(charts.map((it) => it.owner));
   const patients = charts.filter((it) => !settled.has(it.digest)).map((it) => it.owner);
   return { charts, settled, since, isWhole, records: await (isWhole ? me.readable() : me.readableOf(...patients)) };
@@ -46,12 +46,14 @@ async function settle(me, { charts, settled, since, isWhole, records }) {
   const [arrivals, unseen] = await Promise.all([arrivalsOf(me, records, isWhole), unseenRecords(me, records)]);
   const [waiting, checked] = [new Set([...arrivals.waiting, ...unseen.map(ownerOf)]), grouped(records, ownerOf)];
   // If the counts differ, the chart has changed between the two lists.
+  const isChecked = (/** @type {typeof charts[0]} */ { owner, from, added }) =>
+    checked.get(owner)?.filter((it) => it.created >= from).length === added;
   const digests = charts
-    .filter((it) => settled.has(it.digest) || (checked.get(it.owner)?.length === it.records && !waiting.has(it.owner)))
+    .filter((it) => settled.has(it.digest) || (isChecked(it) && !waiting.has(it.owner)))
     .map((it) => it.digest)
     .slice(0, SETTLED_MAX);
   // Without this the same charts are only listed again.
-  if (isWhole || digests.some((it) => !settled.has(it)))
+  if (isWhole || digests.length !== settled.size || digests.some((it) => !settled.has(it)))
     await updatePrivate(me, SETTLED, () => ({ since, digests })).catch(() => {});
   return { patients: arrivals.patients, unchecked: arrivals.unchecked };
 }

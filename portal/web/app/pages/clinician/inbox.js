@@ -9,6 +9,7 @@ import { alertRows } from "../../monitoring/alerts.js";
 import { actions, buttonLink, callout, deferred, faint, panel, rows, tag } from "../../parts.js";
 import { patientLabel } from "../../patient-label.js";
 import { readPrivate, updatePrivate } from "../../private-store.js";
+import { recentReferrals } from "../../recent.js";
 import { referralRows } from "../../referrals.js";
 import { sentReferrals, sentRows } from "../../referrals-sent.js";
 import { all } from "../../sdk.js";
@@ -59,7 +60,7 @@ const PARTS = [
   {
     icon: "people",
     title: t("Referrals"),
-    state: (me) => all(me.contracts.consent.listReferrals),
+    state: recentReferrals,
     content: (me) => listed(referralRows(me), t("No open referrals.")),
   },
   {

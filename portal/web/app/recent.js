@@ -1,0 +1,30 @@
+// The lists that the inbox and the notifications repeat. They leave out what is old, so their cost does not grow with the years.
+
+import { unlessOlderPeer } from "../../../sdk/javascript/src/health/refusals.js";
+import { allCharts } from "./charts.js";
+import { all } from "./sdk.js";
+
+/** @import { RecentChart } from "./model.js" */
+/** @import { Session } from "./session.js" */
+
+const DAY_SECONDS = 86_400;
+/** The inbox shows nothing that is finished and older. */
+const RECENT_DAYS = 30;
+
+/** It changes once a day. @param {Session} me */
+export const recentFrom = (me) => (Math.floor(me.now() / DAY_SECONDS) - RECENT_DAYS) * DAY_SECONDS;
+
+/** Each patient with a readable record. An entry covers what was stored from its `from` on. @param {Session} me @returns {Promise<(RecentChart & { from: number })[]>} */
+export async function recentCharts(me, from = recentFrom(me)) {
+  const charts = await all(me.contracts.records.listRecentCharts, me.purpose, from).catch(unlessOlderPeer);
+  if (charts) return charts.map((it) => ({ ...it, from }));
+  return (await allCharts(me)).filter((it) => it.records > 0).map((it) => ({ ...it, added: it.records, from: 0 }));
+}
+
+/** All offers to the caller, and at least the recent referrals that were answered. @param {Session} me */
+export function recentReferrals(me) {
+  const start = `.${`${recentFrom(me)}`.padStart(20, "0")}`;
+  const list = (/** @type {string} */ after, /** @type {number} */ limit) =>
+    me.contracts.consent.listReferrals(after || start, limit);
+  return all(list);
+}
