@@ -132,7 +132,7 @@ pub const REPLICA_RESCAN: std::time::Duration = std::time::Duration::from_secs(2
 pub const JOURNAL_KEYS: usize = 100_000;
 /// How far a request's time may lie from the vault's clock, in seconds.
 pub const REQUEST_WINDOW_SECONDS: i64 = 15 * 60;
-/// How long a used access transaction is remembered; more than evidence can live, in seconds.
+/// A lower bound on how long a used access transaction is remembered, in seconds. The vault never forgets one.
 pub const USED_KEPT_SECONDS: i64 = 4 * REQUEST_WINDOW_SECONDS;
 
 /// Records for which a caller's refusals of one day are told apart.

@@ -11,11 +11,10 @@ use carecord_proto::carecord::vault::{ShareGeneration, SharePart, Wrap};
 use prost::Message;
 use rocksdb::WriteBatch;
 
-use crate::limits::{BATCH_KEYS, Limits, USED_KEPT_SECONDS};
+use crate::limits::{BATCH_KEYS, Limits};
 use crate::once::{Moment, Once, horizon};
 use crate::pending::note_key;
 use crate::recovery::spares::{spare_of, with_spare};
-use crate::store::seconds;
 use crate::{Error, Store};
 
 /// Stands for every recipient, or every data key.
@@ -312,11 +311,12 @@ impl Store {
         Ok(deleted)
     }
 
-    /// Forgets uses that no evidence lives long enough to repeat, and deletes that no request is older than.
+    /// Forgets old counts, and deletes that no request is older than.
+    ///
+    /// Used access transactions stay, because a clock that is set back makes them valid again.
     pub(crate) fn forget(&self, now: i64) -> Result<(), Error> {
         self.forget_quotas(now)?;
         self.forget_refusals(now)?;
-        self.delete_where("u/", |used| now.saturating_sub(seconds(used)) > USED_KEPT_SECONDS)?;
         self.delete_where("t/", |row| {
             Moment::from_bytes(row).is_none_or(|deleted| deleted.seconds < horizon(now))
         })

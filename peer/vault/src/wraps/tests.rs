@@ -198,13 +198,14 @@ fn what_is_read_back_from_the_log_is_in_a_table_before_anybody_is_answered() {
 }
 
 #[test]
-fn an_access_transaction_serves_once_also_after_a_restart() {
+fn an_access_transaction_serves_once_also_after_a_restart_with_a_wrong_clock() {
     let dir = tempfile::tempdir().unwrap();
     let store = Store::open(dir.path(), 0).unwrap();
     assert!(store.use_once("care", "tx", 100).unwrap());
     assert!(!store.use_once("care", "tx", 101).unwrap());
     drop(store);
-    let store = Store::open(dir.path(), 100 + USED_KEPT_SECONDS).unwrap();
+    let store = Store::open(dir.path(), 10_000_000).unwrap();
+    store.forget(10_000_000).unwrap();
     assert!(!store.use_once("care", "tx", 102).unwrap());
 }
 
