@@ -55,6 +55,14 @@ impl<'a> Main<'a> {
         send(&contract, calls::homes::list_all()).await
     }
 
+    /// Why a newcomer must not have this MSP id, if a home channel still names it as a witness. Whoever joins under that id gets
+    /// the channel's blocks and key shares.
+    pub(crate) fn former_witness(homes: &[Home], msp_id: &str) -> Option<String> {
+        let home = homes.iter().find(|it| it.witnesses.iter().any(|it| it.as_str() == msp_id))?;
+        let hospital = &home.hospital;
+        Some(format!("{msp_id} is still named as a witness of the home channel of {hospital}"))
+    }
+
     /// A hospital's home channel, once this directory's peers have what the others have.
     pub(super) async fn home(self, hospital: &str) -> Outcome<Home> {
         let msp_id = self.msp_id(hospital)?;

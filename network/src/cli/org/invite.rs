@@ -82,7 +82,6 @@ impl Invite {
         proposed(&current, &proposal, &self.out, output)
     }
 
-    /// A home channel names its witnesses by MSP id, so whoever joins under one gets the channel's blocks and key shares.
     async fn refuse_former_witness(
         &self,
         main: Main<'_>,
@@ -91,12 +90,7 @@ impl Invite {
     ) -> Outcome<()> {
         // A channel without the health chaincode has no list.
         let homes = Box::pin(main.homes()).await.unwrap_or_default();
-        let held = homes.iter().find(|home| home.witnesses.iter().any(|it| it.as_str() == msp_id));
-        let Some(home) = held else { return Ok(()) };
-        let cause = format!(
-            "{msp_id} is still named as a witness of the home channel of {}",
-            home.hospital
-        );
+        let Some(cause) = Main::former_witness(&homes, msp_id) else { return Ok(()) };
         if self.again {
             output.warning(&format!("{cause}, and will receive that channel's data again"));
             return Ok(());

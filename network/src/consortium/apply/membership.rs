@@ -42,6 +42,8 @@ impl Run<'_> {
             &format!("the fingerprint that {} reads out", member.name()),
             &newcomer.words()?,
         )?;
+        // This is read first, because the others may admit the newcomer and make it a witness meanwhile.
+        let homes = Box::pin(main.homes()).await?;
         let current = main.current().await?;
         if founding::Member::all_of(&current.bundle).iter().any(|it| it.name == newcomer.name) {
             return Ok(());
@@ -49,6 +51,10 @@ impl Run<'_> {
         let update = configuring::edited(&current, |root| {
             founding::admit(root, &newcomer, &history, false)
         })?;
+        if let Some(cause) = Main::former_witness(&homes, &newcomer.msp_id()) {
+            let hint = "replace that witness in a revision without this member. Then add the member in the next one";
+            return Err(self.own.file.refuse(&member.name, cause).hint(hint));
+        }
         self.sign(main, &current, update).await
     }
 
