@@ -61,7 +61,7 @@ pub(crate) use person::same_key;
 pub use person::user;
 pub use replaced::is_replaced;
 pub use revoked::{Revoked, revoke};
-pub(crate) use revoked::{mark_revoked, revoked_among};
+pub(crate) use revoked::{has_revoked_tls, mark_revoked, revoked_among, unlisted_tls};
 pub use schedule::renews_at;
 pub(crate) use settings::Settings;
 

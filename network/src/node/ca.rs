@@ -1,5 +1,6 @@
 //! A membership service: from its configuration to [`carecord_ca::server::Server`].
 
+use std::path::Path;
 use std::sync::Arc;
 
 use carecord_ca::server::Server;
@@ -21,6 +22,7 @@ use crate::error::{Failure, Outcome};
 /// Runs the service until it is told to end.
 pub(super) async fn run(
     config: &NodeConfig,
+    path: &Path,
     observed: &Observed,
     catch_up: &CatchUp,
 ) -> Outcome<()> {
@@ -41,7 +43,8 @@ pub(super) async fn run(
     });
     let server = Server::new(cas.clone()).map_err(failure)?;
     let identity = config.identity()?;
-    let beside = observed.serve(config, &identity, "ca", health).await?;
+    let revocations = super::revoked_clients::at_ca(&config.msp_id, cas.clone(), path);
+    let beside = observed.serve(config, &identity, "ca", health, revocations).await?;
     let address = config.client_listen();
     let listener = TcpListener::bind(address).await.map_err(|error| listen(address, &error))?;
     let service = Service { shown: identity.clone() };

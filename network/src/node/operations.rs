@@ -2,14 +2,16 @@
 
 use std::path::{Path, PathBuf};
 
+use axum::extract::Request;
 use carecord_comm::{ClientAuth, TlsIdentity};
 use carecord_monitoring::logging::{self, Format, LogSpec};
-use carecord_monitoring::operations::{administered, serve, with_metrics_token};
+use carecord_monitoring::operations::{Caller, administered, serve, with_metrics_token};
 use carecord_monitoring::{CertificateMetrics, HealthCheck, Operations, Registry, Version};
 use tokio::net::TcpListener;
 
 use super::config::{NodeConfig, OperationsTlsConfig};
 use super::listener::ListenerTls;
+use super::revoked_clients::{Revocations, refuse_revoked};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::metrics_token;
@@ -59,6 +61,7 @@ impl Observed {
         identity: &TlsIdentity,
         component: &str,
         health: HealthCheck,
+        revocations: Revocations,
     ) -> Outcome<Option<ListenerTls>> {
         let Some(address) = &config.operations_address else { return Ok(None) };
         let listener = TcpListener::bind(address).await.map_err(|error| listen(address, &error))?;
@@ -74,13 +77,19 @@ impl Observed {
             ListenerTls::new(identity, ClientAuth::IfGiven, &tls.client_roots)
         };
         let tls = config.operations_tls.as_ref().map(of).transpose()?;
-        let mut routes = administered(operations.routes(), config.any_certificate_administers);
+        let routes = refuse_revoked(operations.routes(), revocations, is_change_by_administrator);
+        let mut routes = administered(routes, config.any_certificate_administers);
         if let Some(file) = &self.token_file {
             routes = with_metrics_token(routes, file.clone());
         }
         tokio::spawn(serve(listener, tls.as_ref().map(ListenerTls::source), routes));
         Ok(tls)
     }
+}
+
+fn is_change_by_administrator(request: &Request) -> bool {
+    !request.method().is_safe()
+        && request.extensions().get::<Caller>() == Some(&Caller::Administrator)
 }
 
 /// An address that a node cannot listen on.

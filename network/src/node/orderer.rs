@@ -20,7 +20,7 @@ use super::files::unusable;
 use super::listener::ListenerTls;
 use super::operations::{Observed, listen};
 use super::reload::Renewable;
-use super::revoked_clients::refuse_revoked;
+use super::revoked_clients::{Revocations, on_channels, refuse_revoked};
 use super::watch;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
@@ -52,7 +52,8 @@ pub(super) async fn run(config: &NodeConfig, path: &Path, observed: &Observed) -
             None => Ok(()),
         }
     });
-    let operations = observed.serve(config, &identity, "orderer", health).await?;
+    let operations =
+        observed.serve(config, &identity, "orderer", health, revocations(config, &orderer)).await?;
     let admin = administer(config, &identity, &orderer).await?;
     let beside: Vec<_> = operations.into_iter().chain(admin).collect();
     let shown = Shown { credentials: orderer.credentials(), listeners: identity, config };
@@ -66,6 +67,11 @@ pub(super) async fn run(config: &NodeConfig, path: &Path, observed: &Observed) -
     };
     orderer.stop().await;
     ended
+}
+
+fn revocations(config: &NodeConfig, orderer: &Orderer) -> Revocations {
+    let statuses = orderer.statuses();
+    on_channels(&config.msp_id, move || statuses.bundles())
 }
 
 fn is_home_of(channel: &str, msp_id: &str) -> bool {
@@ -87,7 +93,7 @@ async fn administer(
     let tls = ListenerTls::new(identity, ClientAuth::Require, &config.admin_client_roots)?;
     let listener = TcpListener::bind(address).await.map_err(|error| listen(address, &error))?;
     let routes = administered(orderer.participation(), config.any_certificate_administers);
-    let routes = refuse_revoked(routes, orderer, &config.msp_id);
+    let routes = refuse_revoked(routes, revocations(config, orderer), |_| true);
     tokio::spawn(serve(listener, Some(tls.source()), routes));
     Ok(Some(tls))
 }

@@ -62,9 +62,10 @@ pub(super) async fn run(
     crate::further_host::relist_if_restored(path, catch_up);
     let (watched, progress) = (Arc::clone(&peer), catch_up.clone());
     let health = Arc::new(move || watched.health().and_then(|()| progress.health()));
-    let beside = observed.serve(config, &identity, "peer", health).await?;
     let joined = Arc::clone(&peer);
     let channels = move || joined.channels().iter().map(|channel| channel.bundle()).collect();
+    let revocations = super::revoked_clients::on_channels(&config.msp_id, channels.clone());
+    let beside = observed.serve(config, &identity, "peer", health, revocations).await?;
     let node = (&*peer as &dyn Renewable, &identity, beside.as_slice());
     let ended = tokio::select! {
         ended = watch::until_end(config, node, &channels, &observed.certificates) => ended,

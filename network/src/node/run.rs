@@ -80,7 +80,7 @@ pub fn run_with(
             .then(|()| orderer::run(&config, path, &observed))
             .boxed_local(),
         Kind::Peer => peer::run(&config, path, &observed, built_in(), &catch_up).boxed_local(),
-        Kind::Ca => ca::run(&config, &observed, &catch_up).boxed_local(),
+        Kind::Ca => ca::run(&config, path, &observed, &catch_up).boxed_local(),
     });
     drop(runtime);
     logging::tend();

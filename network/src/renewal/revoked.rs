@@ -66,6 +66,31 @@ pub async fn revoke(session: &Session, users: &[&UserEntry]) -> Outcome<Revoked>
     Ok(Revoked { organisation, certificates, tls, of_ca })
 }
 
+/// The TLS certificates that `crl` lacks, of the directory's administrators who are on it. A CA does not know those that bring-up
+/// made. `None` if there are none, or if no list can be signed here.
+pub(crate) fn unlisted_tls(session: &Session, name: &str, crl: &[u8]) -> Option<Revoked> {
+    let is_listed = |it: &Certificate| configuring::is_listed(crl, it);
+    let users = session.file().users.iter().filter(|it| it.organisation == name);
+    let listed = users.filter(|it| Certificate::of_user(it).iter().any(is_listed));
+    let mut tls = Vec::from_iter(listed.flat_map(replaced::tls_certificates_of));
+    tls.retain(|it| is_random_serial(&it.serial) && !is_listed(it));
+    if tls.is_empty() {
+        return None;
+    }
+    if organisation(session, name).is_err() {
+        Output::new(Format::Table, false).warning(NO_KEYS);
+        return None;
+    }
+    Some(Revoked { organisation: name.to_owned(), certificates: Vec::new(), tls, of_ca: None })
+}
+
+/// Whether `user` has the mark of [`mark_revoked`], and an administrator's TLS certificate with this serial number.
+pub(crate) fn has_revoked_tls(user: &UserEntry, serial: &str) -> bool {
+    let has_serial = |it: &Certificate| it.serial.trim_start_matches('0') == serial;
+    Certificate::of_user(user).iter().any(|it| marker(user, it).exists())
+        && replaced::tls_certificates_of(user).iter().any(has_serial)
+}
+
 /// Those of `users` whose current certificate is on the CRL of a channel.
 ///
 /// For a channel that cannot be read, as after an expiry, the newest configuration in the directory counts, with the marks of

@@ -28,6 +28,8 @@ fn an_administrator_is_revoked_by_another_and_commands_act_as_the_other_from_the
         ["identity", "enroll", "second", "--secret-file", text(&secret), "--user", "second"];
     json(&[&enroll[..], &at].concat());
     json(&[&revoke[..], &["--as", "second"]].concat());
+    changing_log_levels_gets(403, dir, "Admin@HospitalA");
+    changing_log_levels_gets(204, dir, "second");
 
     let old = ["tx", "evaluate", "--dir", dir, "--as", "Admin@HospitalA", "bench", "get", "k"];
     let (_, said) = failure(&old);
@@ -36,7 +38,29 @@ fn an_administrator_is_revoked_by_another_and_commands_act_as_the_other_from_the
     json(&[&next[..], &["--dir", dir]].concat());
 
     orderers_refuse_a_revoked_administrator(dir, text(&network.path("third.secret")));
+    a_crl_file_locks_an_administrator_out(&network);
     what_is_away_is_not_passed_over(dir);
+}
+
+/// At every node of the user's organisation.
+fn changing_log_levels_gets(status: u16, dir: &str, user: &str) {
+    let session = Session::open(Path::new(dir)).unwrap();
+    let user = session.file().user(user).unwrap();
+    let shown = Some((user.tls_certificate_file.as_path(), user.tls_key_file.as_path()));
+    let put = "PUT /logspec HTTP/1.0\r\nContent-Length: 15\r\n\r\n{\"spec\":\"info\"}";
+    for node in session.file().nodes.iter().filter(|it| it.organisation == user.organisation) {
+        let answer = crate::operations::request(node, shown, put).unwrap();
+        assert_eq!(answer.0, status, "{}: {}", node.name, answer.1);
+    }
+}
+
+fn a_crl_file_locks_an_administrator_out(network: &Running) {
+    network.run("identity register fourth --ca Orderer --type admin --secret-out fourth.secret");
+    network.run("identity enroll fourth --ca Orderer --secret-file fourth.secret --user fourth");
+    changing_log_levels_gets(204, network.dir(), "fourth");
+    network.run("identity revoke fourth --ca Orderer --crl fourth.crl");
+    network.run("cert revoke --crl fourth.crl --org Orderer --as third");
+    changing_log_levels_gets(403, network.dir(), "fourth");
 }
 
 /// With the current TLS certificate, and with one that was replaced before the revocation.

@@ -16,6 +16,14 @@ fn get(
     user: Option<(&Path, &Path)>,
     path: &str,
 ) -> std::io::Result<(u16, String)> {
+    request(node, user, &format!("GET {path} HTTP/1.0\r\n\r\n"))
+}
+
+pub(crate) fn request(
+    node: &NodeEntry,
+    user: Option<(&Path, &Path)>,
+    text: &str,
+) -> std::io::Result<(u16, String)> {
     let tls = node.operations_tls.as_ref().unwrap();
     let identity = user.map(|(certificate, key)| {
         let read = |path| std::fs::read(path).unwrap();
@@ -24,7 +32,7 @@ fn get(
     let client = HttpsClient::new(&[std::fs::read(&tls.ca_file).unwrap()], identity).unwrap();
     let stream = TcpStream::connect(&node.operations_address)?;
     let mut stream = client.connect(stream, &tls.server_name)?;
-    write!(stream, "GET {path} HTTP/1.0\r\n\r\n")?;
+    stream.write_all(text.as_bytes())?;
     let mut answer = String::new();
     stream.read_to_string(&mut answer)?;
     let status = answer.split(' ').nth(1).unwrap().parse().unwrap();

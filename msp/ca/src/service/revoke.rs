@@ -239,9 +239,12 @@ impl Ca {
         let now = self.now();
         let next_at = now + i64::from(self.limits.crl_hours) * HOUR_S;
         let mut lists = String::new();
-        for issuer in self.issuers(request.profile.as_deref() == Some("tls")) {
+        let is_tls = request.profile.as_deref() == Some("tls");
+        for issuer in self.issuers(is_tls) {
             let aki = issuer.key_id();
-            let own = Vec::from_iter(listed.iter().filter(|it| it.aki == aki).cloned());
+            // Channels hold only the signing CA's list, so nodes look for TLS certificates there. Serial numbers are random.
+            let is_due = |it: &&Issued| it.aki == aki || (!is_tls && it.profile == "tls");
+            let own = Vec::from_iter(listed.iter().filter(is_due).cloned());
             lists += &issuer.revocation_list(&own, Edition { number, made_at: now, next_at })?;
         }
         Ok(lists)

@@ -61,7 +61,13 @@ impl Revoke {
         hand_over(session, &users, admin)?;
         let session = Session::open(&self.folder.dir)?;
         let list = |root: &ConfigGroup| source.list(&session, root);
-        let done = renewal::put_in_force(&session, admin, &self.channel, list).await?;
+        let mut done = renewal::put_in_force(&session, admin, &self.channel, list).await?;
+        if let Source::File(crl) = &source
+            && let Some(tls) = renewal::unlisted_tls(&session, &admin.organisation, crl)
+        {
+            let list = |root: &ConfigGroup| tls.list(&session, root);
+            done = Box::pin(renewal::put_in_force(&session, admin, &self.channel, list)).await?;
+        }
         renewal::mark_revoked(&session, &admin.organisation).await?;
         let rows: Vec<_> = done
             .iter()
