@@ -1,7 +1,7 @@
 // Confirming accounts at two hospitals' portals, and what readers and `carecord sync` make of it.
 
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync, renameSync, utimesSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { all, Portal, randomId, spkiOf, textOf, utf8 } from "../../sdk/javascript/src/index.js";
 import { fromFolder } from "../../sdk/javascript/src/node/index.js";
@@ -223,8 +223,9 @@ async function syncing(t, kind, resources, as) {
   const file = net.file(`${name}.ndjson`, ndjson(resources));
   utimesSync(`${net.root}/${file}`, 1, 1);
   const source = kind === "file" ? file : (await ehr(t, resources)).url;
-  return (...more) =>
+  const sync = (...more) =>
     net.text("sync", source, "--name", name, "--once", "--record-number-system", SYSTEM, "--as", as, ...more);
+  return Object.assign(sync, { journal: name });
 }
 
 for (const kind of ["server", "file"])
@@ -317,6 +318,24 @@ test("an undo also removes a stranger's chart that the patient has hidden, or no
   assert.deepEqual(await synced(), ["of-2"]);
 });
 
+test("a hidden visit is not copied again after a revocation, an undo and the same confirmation", async (t) => {
+  const [her, details] = [await newPatient(), newDetails()];
+  const visit = [VISIT, result("private", "1", { encounter: { reference: "Encounter/e" } })];
+  const sync = await syncing(t, "file", [...registered("1", details.recordNumber), ...visit], "doctor-a");
+  const connect = async () => {
+    await connectHospital(her, doctor.person.org);
+    await confirmAtDesk(doctor, her.id, details);
+    await sync();
+  };
+  await connect();
+  await her.person.records.hide(await recordWith(her, "private"));
+  await her.person.contracts.records.revokeWrite(doctor.person.org);
+  await request(doctor, "undo", { patient: her.id });
+  await sync();
+  await connect();
+  assert.deepEqual(await resultsOf(her), ["of-1"]);
+});
+
 test("a hidden visit stays hidden when its record number moves to a linked account", async (t) => {
   const [old, kept, officer] = [await newUser("patient"), await newPatient(), await newUser("auditor")];
   const details = newDetails();
@@ -342,6 +361,9 @@ test("a hidden visit stays hidden when its record number moves to a linked accou
   assert.deepEqual((await resultsOf(kept)).sort(), ["of-1", "private"]);
   const { id, hidden } = await recordWith(kept, "private");
   assert.deepEqual([id, hidden], [visit.id, true]);
+  rmSync(`${net.dir}/sync/${sync.journal}`, { recursive: true });
+  await sync();
+  assert.deepEqual((await resultsOf(kept)).sort(), ["of-1", "private"]);
   await net.run("office", "reopen", old.name, "--as", officer.name);
   await sync("--all");
   assert.notEqual((await recordWith(kept, "private")).id, visit.id);

@@ -119,7 +119,7 @@ fn events() -> Vec<(&'static str, Value)> {
         RequestChange: APPOINTMENT_REQUESTED, REQUEST_CLOSED;
         BatchChange: BATCH_FROZEN, BATCH_RUN;
         MatchChange: MATCH_CHANGED;
-        LinkChange: DEVICE_LINKED;
+        LinkChange: DEVICE_LINKED, BATCHES_ERASED;
         BatchAnchored: BATCH_ANCHORED;
         RuleChange: RULE_CHANGED;
         AlertChange: ALERT_CHANGED;

@@ -9,6 +9,7 @@ use carecord_health::events::{
     RecordChange,
 };
 use carecord_health::home;
+use carecord_health::telemetry::events::BATCHES_ERASED;
 use carecord_peer::{Channel, Peer};
 use carecord_proto::protos::ChaincodeEvent;
 use carecord_vault::VaultService;
@@ -85,7 +86,7 @@ fn report_block(peer: &Peer, channel: &Channel, number: u64, vault: &VaultServic
     let is_health = |event: &&ChaincodeEvent| event.chaincode_id == carecord_health::NAME;
     for event in block.events.iter().filter(is_health) {
         match event.event_name.as_str() {
-            RECORD_ERASED | RECORDS_ERASED => vault.sweep_soon(),
+            RECORD_ERASED | RECORDS_ERASED | BATCHES_ERASED => vault.sweep_soon(),
             RECORD_ADDED | RECORD_VERSION_ADDED => {
                 if let Ok(change) = serde_json::from_slice::<RecordChange>(&event.payload) {
                     vault.expect_record(channel.id(), change.record);

@@ -7,6 +7,7 @@ use std::ops::ControlFlow;
 
 use carecord_health::access;
 use carecord_health::ids::Id;
+use carecord_health::telemetry::vaults;
 use carecord_proto::carecord::vault::{
     Erasure, ErasuresHeader, ErasuresResponse, SignedReceipt, SignedRequest, receipt::What,
 };
@@ -25,9 +26,10 @@ const PREFIX: &str = "e/";
 // === impl Inner ===
 
 impl Inner {
-    /// Whether the record was erased, as this vault's own ledger tells.
+    /// Whether the record or the device link's batches were erased, as this vault's own ledger tells.
     pub(crate) fn is_erased(&self, channel: &str, record: &Id) -> bool {
-        access::is_erased(&self.state(channel), record)
+        let state = self.state(channel);
+        access::is_erased(&state, record) || vaults::is_erased(&state, record)
     }
 
     /// Erases what is due of everything that this vault keeps; answers how many contents left it.

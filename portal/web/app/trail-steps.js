@@ -24,6 +24,7 @@ export const stepSentences = (who) => ({
   releaseHold: t("{name} released their organisation's part of a legal hold", who),
   setRetention: t("{name} set a record's retention period", who),
   askWithdrawal: t("{name} asked to withdraw a record", who),
+  eraseBatches: t("{name} erased device measurements", who),
   contribute: t("{name} contributed a record to a study", who),
   approveMove: t("{name} approved a move to another hospital", who),
   cancelMove: t("{name} cancelled a move", who),

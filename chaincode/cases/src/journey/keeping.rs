@@ -93,6 +93,10 @@ fn write(play: &mut Play<'_>) -> Result<(), String> {
     play.by("specialist")
         .org()
         .call("records:ListWritten", |c| args![c.id("patient"), "", "10"])?;
+    play.by("specialist")
+        .public("a caller who may not write only gets the same ids back")
+        .free(&["patient", "record"])
+        .call("records:Unwritable", |c| args![c.id("patient"), json!([c.id("record")])])?;
     play.by("patient").call("records:RevokeWrite", |c| args![c.org("specialist")])?;
     Ok(())
 }

@@ -69,6 +69,8 @@ vocabulary! {
         ReleaseScreened = "releaseScreened",
         /// The patient stopped checking new records.
         StopScreening = "stopScreening",
+        /// The patient erased the batches of a device link, which is the object.
+        EraseBatches = "eraseBatches",
     }
 }
 

@@ -67,6 +67,15 @@ pub(crate) fn permitting(
     patient: &Id,
 ) -> Result<Option<Subject>, ContractError> {
     let Some(patient) = person::patient(context, patient)? else { return Ok(None) };
+    Ok((may_add(context, author, &patient)? == Some(Ground::Permitted)).then_some(patient))
+}
+
+/// On which ground `author` may add a record without tags.
+pub(crate) fn may_add(
+    context: &mut Context<'_>,
+    author: &Subject,
+    patient: &Subject,
+) -> Result<Option<Ground>, ContractError> {
     // No record has its patient's id.
     let draft = Facts {
         id: patient.id.clone(),
@@ -74,6 +83,5 @@ pub(crate) fn permitting(
         created: context.now(),
         withdrawn: false,
     };
-    Ok((may_write(context, author, &patient, &draft)? == Some(Ground::Permitted))
-        .then_some(patient))
+    may_write(context, author, patient, &draft)
 }

@@ -105,6 +105,7 @@ fn follow(row: &KeyValue) -> Vec<Option<Lookup>> {
         ("tlof", &[_, id]) => vec![key("tllink", &[id])],
         ("tllink", id) => vec![
             key("tltip", id),
+            key("tlerased", id),
             key("tldevice", &[field("device")]),
             prefix("tlbatch", id),
             prefix("tlalerts", id),

@@ -80,8 +80,12 @@ pub(super) fn add(context: &mut Context<'_>, new: NewRecord) -> Result<Record, C
     let created = context.now();
     let draft = Facts { id: new.id.clone(), tags: tags.clone(), created, withdrawn: false };
     let patient = writable_patient(context, &author, &new.patient, &draft)?;
+    // Vaults keep device batches under their link's id, so erasing this record would erase them too.
+    let link: Option<serde_json::Value> =
+        context.peek(&store::build("tllink", &[new.id.as_str()]))?;
     // In the trail, the patient's id stands for the list of their records.
     let is_taken = new.id == patient.id
+        || link.is_some_and(|it| it["patient"].as_str() != Some(patient.id.as_str()))
         || context.bytes(&keys::record(&new.id))?.is_some()
         || context.bytes(&keys::erased(&new.id))?.is_some();
     if is_taken {

@@ -275,6 +275,11 @@ fn permitting(contract: Contract) -> Contract {
                 .errors(&[PERSON, ABSENT, codes::VALUE]),
         )
         .function(
+            Function::evaluate("Unwritable", "returns those of the ids whose records are erased or closed to their calling author, or all if the caller may not write", &["patientId", "recordIds"], write::unwritable)
+                .roles(&["practitioner"])
+                .errors(&[PERSON, codes::VALUE]),
+        )
+        .function(
             Function::evaluate("ListWritten", "lists the first versions of the records that the caller wrote for a patient who allows it", &["patientId", "after", "limit"], write::list_written)
                 .roles(&["practitioner"])
                 .errors(&[PERSON, ABSENT, codes::VALUE]),

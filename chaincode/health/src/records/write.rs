@@ -12,7 +12,7 @@ use crate::{
         grant::PERIOD_SECONDS_MAX,
         lists::granting_patient,
         lookup,
-        writing::{may_write, permitting},
+        writing::{may_add, may_write, permitting},
     },
     error,
     ids::{Id, MspId},
@@ -81,11 +81,7 @@ pub(super) fn written(
     ids: Vec<Id>,
 ) -> Result<Vec<Record>, ContractError> {
     let author = person::caller(context)?;
-    if ids.len() > PAGE_MAX as usize {
-        return Err(codes::VALUE
-            .because(format!("at most {PAGE_MAX} records are asked for"))
-            .at("/recordIds"));
-    }
+    check_count(&ids)?;
     let absent = || {
         error::ABSENT.because("no such patient, or they have not said that the caller may write")
     };
@@ -101,6 +97,44 @@ pub(super) fn written(
             .extend(may_write(context, &author, &patient, &Facts::from(&record))?.map(|_| record));
     }
     Ok(written)
+}
+
+/// `Unwritable(patientId, recordIds)`: the ids of erased records, and of the caller's own that are closed to them.
+///
+/// A writer could learn the same by trying to write. A caller who may not write for the patient gets all ids back.
+pub(super) fn unwritable(
+    context: &mut Context<'_>,
+    patient: Id,
+    ids: Vec<Id>,
+) -> Result<Vec<Id>, ContractError> {
+    let author = person::caller(context)?;
+    check_count(&ids)?;
+    let patient = person::find(context, &patient)?.filter(|it| it.role == Role::Patient);
+    let Some(patient) = patient else { return Ok(ids) };
+    if may_add(context, &author, &patient)?.is_none() {
+        return Ok(ids);
+    }
+    let mut closed = Vec::new();
+    for id in ids {
+        let is_closed = match context.get::<Record>(&keys::record(&id))? {
+            Some(it) if it.owner == patient.id && it.author == author.id => {
+                may_write(context, &author, &patient, &Facts::from(&it))?.is_none()
+            }
+            Some(_) => false,
+            None => context.bytes(&keys::erased(&id))?.is_some(),
+        };
+        closed.extend(is_closed.then_some(id));
+    }
+    Ok(closed)
+}
+
+fn check_count(ids: &[Id]) -> Result<(), ContractError> {
+    if ids.len() > PAGE_MAX as usize {
+        return Err(codes::VALUE
+            .because(format!("at most {PAGE_MAX} records are asked for"))
+            .at("/recordIds"));
+    }
+    Ok(())
 }
 
 /// `ListWritten(patientId, after, limit)`: the first version of each record that `Written` would return.

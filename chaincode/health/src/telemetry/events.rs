@@ -11,6 +11,8 @@ use crate::{
 pub const DEVICE_LINKED: &str = "DeviceLinked";
 /// A batch was anchored: [`BatchAnchored`].
 pub const BATCH_ANCHORED: &str = "BatchAnchored";
+/// The patient erased the batches of a link: [`LinkChange`].
+pub const BATCHES_ERASED: &str = "BatchesErased";
 /// A rule was set or ended: [`RuleChange`].
 pub const RULE_CHANGED: &str = "RuleChanged";
 /// An alert was raised, acknowledged or escalated: [`AlertChange`].

@@ -3,6 +3,7 @@
 use carecord_chaincode::{Context, ContractError, codes};
 
 use crate::{
+    audit::{self, Step},
     consent::{decision::Facts, lookup},
     error, home,
     homes::{attested::read_if_held, placement},
@@ -12,7 +13,7 @@ use crate::{
     person, policy,
     store::MARK,
     telemetry::{
-        events::{DEVICE_LINKED, LinkChange},
+        events::{BATCHES_ERASED, DEVICE_LINKED, LinkChange},
         model::{Link, NewLink, Tip},
         statement, store,
         words::LinkStatus,
@@ -87,6 +88,23 @@ pub(super) fn end(context: &mut Context<'_>, id: Id) -> Result<(), ContractError
     }
     link.status = LinkStatus::Ended;
     save(context, &link)
+}
+
+/// `EraseBatches(linkId)`: the vaults delete the link's batches that are not records. The anchors stay.
+pub(super) fn erase_batches(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+    let patient = person::caller(context)?;
+    let link = find(context, &id)?.filter(|it| it.patient == patient.id).ok_or_else(absent)?;
+    if link.status != LinkStatus::Ended {
+        return Err(error::STATE.because("the device is still linked: unlink it first"));
+    }
+    let mark = store::erased(&id);
+    if context.bytes(&mark)?.is_some() {
+        return Err(error::STATE.because("the link's batches are already erased"));
+    }
+    context.put_bytes(&mark, MARK)?;
+    policy::protect(context, &patient.msp, &[mark])?;
+    audit::step(context, Step::EraseBatches, &id, &patient.id)?;
+    context.event(BATCHES_ERASED, &LinkChange { link: id, status: link.status })
 }
 
 /// `ListLinks(after, limit)`: the calling patient's links, including those that have ended.

@@ -75,6 +75,17 @@ fn measuring(contract: Contract) -> Contract {
         )
         .function(
             Function::submit(
+                "EraseBatches",
+                "erases the batches of an ended link that are not records",
+                &["linkId"],
+                links::erase_batches,
+            )
+            .roles(PATIENT)
+            .errors(&[PERSON, ABSENT, STATE])
+            .events(&[BATCHES_ERASED]),
+        )
+        .function(
+            Function::submit(
                 "Anchor",
                 "adds a signed batch to the chain of a link",
                 &["batch"],

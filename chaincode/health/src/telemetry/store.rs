@@ -5,6 +5,7 @@
 //! | `tllink` id | [`super::model::Link`] |
 //! | `tldevice` device | the id of its active link |
 //! | `tlof` patient, link | a mark |
+//! | `tlerased` link | a mark |
 //! | `tltip` link | [`super::model::Tip`] |
 //! | `tlbatch` link, seq | [`super::model::Batch`] |
 //! | `tlrule` id | [`super::model::Rule`] |
@@ -37,6 +38,10 @@ pub(super) fn device(device: &Id) -> String {
 
 pub(super) fn of_patient(patient: &Id, link: &Id) -> String {
     build(OF_PATIENT, &[patient.as_str(), link.as_str()])
+}
+
+pub(super) fn erased(link: &Id) -> String {
+    build("tlerased", &[link.as_str()])
 }
 
 pub(super) fn tip(link: &Id) -> String {

@@ -9,6 +9,7 @@ use super::{
 use crate::{
     committed::{Committed, read},
     ids::{ContentId, Id, MspId},
+    state_keys::records,
     store::build,
 };
 
@@ -32,4 +33,9 @@ pub fn anchored(state: &dyn Committed, link: &Id, seq: u64) -> Option<ContentId>
 /// The hospital of a link's patient.
 pub fn home(state: &dyn Committed, link: &Id) -> Option<MspId> {
     read::<Link>(state, &store::link(link)).ok().map(|it| it.home)
+}
+
+/// Whether the patient has erased a link's batches. A patient chooses the link's id, so that never counts for a record with this id.
+pub fn is_erased(state: &dyn Committed, link: &Id) -> bool {
+    state.value(&store::erased(link)).is_some() && state.value(&records::record(link)).is_none()
 }

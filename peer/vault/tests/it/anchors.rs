@@ -94,3 +94,27 @@ async fn an_anchor_does_not_keep_a_record_that_the_patient_has_erased() {
     monitoring.after_two_days().await;
     assert!(monitoring.fleet.readable(&cid, &batch).await.is_empty());
 }
+
+#[tokio::test]
+async fn erasing_batches_removes_every_copy_and_spares_records() {
+    let (monitoring, id) = (Monitoring::new().await, random_id());
+    let (ward, patient) = (&monitoring.fleet.ward, &monitoring.patient);
+    let (batch, record) = (content(100), content(200));
+    let cids =
+        [monitoring.upload(&batch, &random_id()).await, monitoring.upload(&record, &id).await];
+    monitoring.anchor(&cids[0]);
+    monitoring.anchor(&cids[1]);
+    ward.record_as(patient, patient, &cids[1], id.clone());
+    monitoring.after_two_days().await;
+    assert_eq!(monitoring.fleet.readable(&cids[0], &batch).await, [0, 1, 2]);
+    // The second link has the record's id.
+    let new = json!({"id": id, "device": monitoring.device.id, "until": now() + 30 * 86_400});
+    ward.act(patient, &["telemetry:LinkDevice", &new.to_string()]);
+    for link in [monitoring.link.as_str(), id.as_str()] {
+        ward.act(patient, &["telemetry:UnlinkDevice", link]);
+        ward.act(patient, &["telemetry:EraseBatches", link]);
+    }
+    monitoring.after_two_days().await;
+    assert!(monitoring.fleet.readable(&cids[0], &batch).await.is_empty());
+    assert_eq!(monitoring.fleet.readable(&cids[1], &record).await, [0, 1, 2]);
+}

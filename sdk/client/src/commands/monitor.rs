@@ -7,7 +7,7 @@ use carecord_health::ids::Id;
 use carecord_health::telemetry::model::{NewRule, Rule};
 use carecord_health::telemetry::words::Severity;
 use carecord_health::vocabulary::{Purpose, Verb};
-use carecord_sdk::health::{Person, random_id};
+use carecord_sdk::health::{Person, calls, random_id};
 use clap::{Args, Subcommand};
 
 use crate::clock::now_unix_s;
@@ -36,6 +36,8 @@ enum Command {
     Accept(By<Of>),
     /// Remove the link between a patient and a device.
     Unlink(By<Of>),
+    /// Permanently erase an unlinked device's batches, except records and batches from before a move (patient).
+    Erase(By<Of>),
     /// List a device link's measurement batches. The samples are stored encrypted in the vault.
     Batches(By<Of>),
     /// Let a clinician set alert rules, add records and acknowledge alerts (patient). `consent revoke` ends it.
@@ -105,6 +107,7 @@ impl Monitor {
             Command::List(by) => by.act(output, list).await,
             Command::Accept(by) => by.act(output, accept).await,
             Command::Unlink(by) => by.act(output, unlink).await,
+            Command::Erase(by) => by.act(output, erase).await,
             Command::Batches(by) => by.act(output, batches).await,
             Command::Allow(by) => by.act(output, allow).await,
             Command::Rule(by) => by.act(output, rule).await,
@@ -153,6 +156,12 @@ async fn accept(me: &Acting, of: Of) -> Outcome<()> {
 async fn unlink(me: &Acting, of: Of) -> Outcome<()> {
     me.change(async |person| person.unlink_device(&of.link).await).await?;
     me.show("ended", &of.link);
+    Ok(())
+}
+
+async fn erase(me: &Acting, of: Of) -> Outcome<()> {
+    me.change(async |person| person.call(calls::telemetry::erase_batches(&of.link)).await).await?;
+    me.show("erased", &of.link);
     Ok(())
 }
 

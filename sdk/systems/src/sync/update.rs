@@ -138,7 +138,8 @@ impl Update<'_> {
             known.confirmed.take_if(|_| is_gone);
         }
         let former = if is_gone { &[] } else { self.former };
-        self.writer.follow_links((self.person, page), former, known).await
+        self.writer.follow_links((self.person, page), former, known).await?;
+        self.writer.recover_links((self.person, page), known).await
     }
 
     /// Leaves the records as they are, and tells their readers that they may be out of date.

@@ -10,7 +10,9 @@ use aws_lc_rs::hmac;
 use carecord_client::error::Outcome;
 use carecord_health::error::{HELD, LIMIT, STATE, TAKEN};
 use carecord_health::ids::Id;
+use carecord_health::page::PAGE_MAX;
 use carecord_sdk::health::Person;
+use carecord_sdk::health::calls::records::unwritable;
 use futures::{StreamExt, stream};
 
 use super::journal::{Journal, Page};
@@ -55,6 +57,15 @@ impl Writer {
         let open = BTreeSet::from_iter(open.into_iter().map(|it| it.id));
         let named = names.into_iter().zip(&ids).filter(|(_, id)| open.contains(id));
         Ok(named.map(|(name, _)| name.to_owned()).collect())
+    }
+
+    /// Those of the records that are hidden, retracted or erased. All count as closed if this writer may not know.
+    async fn closed(&self, patient: &Id, records: &[Id]) -> Outcome<BTreeSet<Id>> {
+        let mut closed = BTreeSet::new();
+        for some in records.chunks(PAGE_MAX as usize) {
+            closed.extend(ledger(|| self.me.call(unwritable(patient, some))).await?);
+        }
+        Ok(closed)
     }
 
     /// Makes a new or restored page agree with the ledger: records and versions that it does not know are written again.

@@ -5,7 +5,7 @@ use carecord_chaincode::{Context, ContractError, json_object};
 use super::closing;
 use crate::{
     closure::{AccountLinks, Closure},
-    consent::{decision::is_fellow_patient, lookup},
+    consent::{decision::is_fellow_patient, lookup, writing::permitting},
     error,
     identity::{Guardian, guardian::limits, recovery},
     ids::Id,
@@ -15,7 +15,8 @@ use crate::{
 };
 
 json_object! {
-    /// The state of a patient's account. Only the hospital's records officers get the last four fields, but the patient gets `closure`.
+    /// The state of a patient's account. Only the hospital's records officers get the last four fields, but the patient gets `closure`,
+    /// and a clinician whom the patient lets write gets `duplicates`.
     pub struct PatientAccount {
         /// Whether the patient's death is recorded.
         pub deceased: bool,
@@ -60,6 +61,9 @@ pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<PatientAccount, C
             limits::all(context, &id)?.into_iter().filter(|it| it.holds(now)).collect();
         account.recovery_contacts = recovery::contacts(context, &id)?.contacts;
         return Ok(account);
+    }
+    if caller.role == Role::Practitioner && permitting(context, &caller, &id)?.is_some() {
+        account.duplicates = links.duplicates;
     }
     let is_at_home = caller.role == Role::Practitioner && caller.msp == patient.msp;
     if caller.id == id

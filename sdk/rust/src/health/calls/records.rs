@@ -228,6 +228,14 @@ pub fn written(patient_id: &model::ids::Id, record_ids: &[model::ids::Id]) -> Ca
     Call::evaluate("records:Written", vec![encode(patient_id), encode(record_ids)])
 }
 
+/// Returns those of the ids whose records are erased or closed to their calling author, or all if the caller may not write.
+///
+/// Roles: `practitioner`.
+/// The call evaluates `records:Unwritable`.
+pub fn unwritable(patient_id: &model::ids::Id, record_ids: &[model::ids::Id]) -> Call<Vec<model::ids::Id>> {
+    Call::evaluate("records:Unwritable", vec![encode(patient_id), encode(record_ids)])
+}
+
 /// Lists the first versions of the records that the caller wrote for a patient who allows it.
 ///
 /// Roles: `practitioner`.

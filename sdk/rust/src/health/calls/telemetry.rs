@@ -29,6 +29,14 @@ pub fn unlink_device(link_id: &model::ids::Id) -> Call<()> {
     Call::submit("telemetry:UnlinkDevice", vec![encode(link_id)])
 }
 
+/// Erases the batches of an ended link that are not records.
+///
+/// Roles: `patient`.
+/// The call submits `telemetry:EraseBatches`.
+pub fn erase_batches(link_id: &model::ids::Id) -> Call<()> {
+    Call::submit("telemetry:EraseBatches", vec![encode(link_id)])
+}
+
 /// Adds a signed batch to the chain of a link.
 ///
 /// Roles: `device`.

@@ -1,13 +1,15 @@
 //! A link gives a duplicate account's records to the kept account. Synchronisation continues those records, because a second copy
 //! would show what the patient has hidden or erased.
 
+use std::collections::BTreeSet;
+
 use carecord_client::error::Outcome;
 use carecord_health::error::ABSENT;
 use carecord_health::ids::Id;
 use carecord_sdk::health::calls::office::account;
 
 use super::Writer;
-use crate::ehr::Known;
+use crate::ehr::{KINDS, Known};
 use crate::ledger;
 use crate::sync::journal::{Page, Written};
 use crate::sync::placing::is_visit;
@@ -33,6 +35,47 @@ impl Writer {
                 && self.kept_account(other).await?.as_ref() == Some(patient)
             {
                 self.adopt(page, other, theirs);
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds the duplicates' records that the journal has lost. Only a common visit shows that they are of the same chart.
+    pub(in crate::sync) async fn recover_links(
+        &self,
+        (patient, page): (&Id, &mut Page),
+        chart: &Known,
+    ) -> Outcome<()> {
+        let visits = chart.names.iter().map(String::as_str).filter(|it| is_visit(it));
+        let names = Vec::from_iter(visits.chain(KINDS).filter(|it| !page.parts.contains_key(*it)));
+        if !names.iter().any(|it| chart.names.contains(*it)) {
+            return Ok(());
+        }
+        let duplicates = match ledger(|| self.me.call(account(patient))).await {
+            Err(failure) if failure.is(ABSENT) => return Ok(()),
+            found => found?.duplicates,
+        };
+        for duplicate in &duplicates {
+            let both = |name: &str| [self.id(patient, name), self.id(duplicate, name)];
+            let ids = Vec::from_iter(names.iter().copied().flat_map(both));
+            let closed = self.closed(patient, &ids).await?;
+            let open = ledger(|| self.me.written(patient, &ids)).await?;
+            let stored = BTreeSet::from_iter(open.iter().map(|it| &it.id).chain(&closed));
+            let mut theirs = Page::default();
+            for name in names.iter().copied() {
+                let [own, other] = both(name);
+                let is_hidden_visit = is_visit(name) && closed.contains(&other);
+                if is_hidden_visit {
+                    // It takes the place of another duplicate's open copy.
+                    page.parts.remove(name);
+                }
+                if is_hidden_visit || (stored.contains(&other) && !stored.contains(&own)) {
+                    theirs.parts.insert(name.to_owned(), Written::default());
+                }
+            }
+            if is_copy_of(&theirs, chart) {
+                self.adopt(page, duplicate, &theirs);
+                page.is_unverified = true;
             }
         }
         Ok(())

@@ -27,15 +27,19 @@ impl Writer {
             if open.contains(&name) || written.resources.is_empty() {
                 continue;
             }
-            let record = self.record(patient, page, &name);
-            page.misfiled.insert(record.clone());
-            // The right chart has no part with this visit's name.
-            if !is_visit(&name) {
-                page.parts.insert(name.clone(), self.successor(patient, &record));
-                page.set_aside(&name, record, written);
-            }
+            self.mark_closed(patient, page, &name, written);
         }
         Ok(())
+    }
+
+    fn mark_closed(&self, patient: &Id, page: &mut Page, name: &str, written: Written) {
+        let record = self.record(patient, page, name);
+        page.misfiled.insert(record.clone());
+        // The right chart has no part with this visit's name.
+        if !is_visit(name) {
+            page.parts.insert(name.to_owned(), self.successor(patient, &record));
+            page.set_aside(name, record, written);
+        }
     }
 
     /// Marks all records of a patient who no longer lets the hospital write. A duplicate's records are not misfiled: its
@@ -50,10 +54,15 @@ impl Writer {
             return Ok(());
         }
         self.follow_links((patient, page), &[], &Known::default()).await?;
-        for name in Vec::from_iter(page.parts.keys().cloned()) {
-            let record = self.record(patient, page, &name);
-            page.parts.insert(name, self.successor(patient, &record));
-            page.misfiled.insert(record);
+        let records = Vec::from_iter(page.parts.keys().map(|it| self.record(patient, page, it)));
+        let closed = self.closed(patient, &records).await?;
+        for ((name, written), record) in page.parts.clone().into_iter().zip(records) {
+            if closed.contains(&record) {
+                self.mark_closed(patient, page, &name, written);
+            } else {
+                page.parts.insert(name, self.successor(patient, &record));
+                page.misfiled.insert(record);
+            }
         }
         (page.known, page.read) = (Known::default(), None);
         Ok(())
