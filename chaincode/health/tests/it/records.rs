@@ -307,3 +307,19 @@ fn a_doctor_lists_only_what_the_grants_let_them_open() {
     let page: Page<Record> = town.ok(&other_doctor.identity, &args);
     assert_eq!(page.items, []);
 }
+
+#[test]
+fn only_their_writer_learns_which_records_are_unwritable() {
+    let mut town = Town::new();
+    people!(town: patient, author, doctor);
+    let [shown, hidden, erased] = [(); 3].map(|()| add_record(&mut town, &author, &patient.id));
+    let private = add_record(&mut town, &patient, &patient.id);
+    for args in [["records:Hide", &hidden], ["records:Hide", &private], ["records:Erase", &erased]]
+    {
+        let _: Value = town.ok(&patient.identity, &args);
+    }
+    let all = json!([shown, hidden, erased, private, random_id()]);
+    let args = ["records:Unwritable", &patient.id, &all.to_string()];
+    assert_eq!(town.ok::<Value>(&author.identity, &args), json!([hidden, erased]));
+    assert_eq!(town.ok::<Value>(&doctor.identity, &args), all);
+}

@@ -6,7 +6,7 @@ use carecord_chaincode::{
 };
 
 use super::Ward;
-use crate::town::{YEAR, nobody, random_id, register};
+use crate::town::{YEAR, new_record, nobody, random_id, register};
 
 #[test]
 fn a_device_measures_one_patient_at_a_time_and_nobody_else_speaks_for_it() {
@@ -57,4 +57,20 @@ fn who_was_measured_before_cannot_free_the_device_from_its_present_patient() {
     let args = ["telemetry:UnlinkDevice", ward.link.as_str()];
     let _: Value = ward.town.ok(&ward.patient.identity, &args);
     ward.town.refused(&device, &["telemetry:AcceptLink", &links[1]], "CR-CC-050");
+}
+
+#[test]
+fn erasing_batches_needs_their_patient_and_an_ended_link() {
+    let Ward { mut town, patient, link, .. } = Ward::new();
+    let admin = town.admin_a.clone();
+    let other = register(&mut town.ledger, &admin, "patient", KeyKind::P256);
+    let erase = ["telemetry:EraseBatches", link.as_str()];
+    town.refused(&patient.identity, &erase, "CR-CC-050");
+    let _: Value = town.ok(&patient.identity, &["telemetry:UnlinkDevice", &link]);
+    town.refused(&other.identity, &erase, "CR-CC-030");
+    // Erasing a record with the link's id would have the same effect.
+    let mut record = new_record(&other.id);
+    record["id"] = json!(link);
+    town.refused(&other.identity, &["records:Add", &record.to_string()], "CR-CC-040");
+    let _: Value = town.ok(&patient.identity, &erase);
 }
