@@ -223,10 +223,7 @@ async fn check_records(me: &Acting, grant: &NewGrant) -> Outcome<()> {
 }
 
 /// Delivers the keys of the existing records that a grant covers. Returns the records to which the patient has no key.
-async fn deliver_keys(
-    patient: &Person,
-    grant: &Entry,
-) -> Result<Vec<Id>, carecord_sdk::Error> {
+async fn deliver_keys(patient: &Person, grant: &Entry) -> Result<Vec<Id>, carecord_sdk::Error> {
     match grant.grantee {
         Grantee::Subject { .. } => patient.hand_on_covered(grant, Purpose::PatientRequest).await,
         _ => patient.deliver_keys(Purpose::PatientRequest).await,
@@ -273,8 +270,7 @@ async fn complete(me: &Acting, thing: Thing) -> Outcome<()> {
     });
     let (me, grant) =
         meant("grant", grants, |(_, grant)| grant.id.to_string(), thing.id.as_deref())?;
-    let keyless =
-        me.ask(async |person| deliver_keys(person, &grant).await).await?;
+    let keyless = me.ask(async |person| deliver_keys(person, &grant).await).await?;
     keyless.iter().for_each(|record| me.note(&left_out(record)));
     me.show("grant", &grant);
     Ok(())

@@ -55,7 +55,7 @@ export const FUNCTIONS = {
   },
   records: {
     submit: "Add AddVersion Hide Unhide Retract Open OpenAndGet OpenMine OpenMany Browse OpenToPass OpenMineToPass Erase Derive SetRetention Hold ReleaseHold Withdraw RequestWithdrawal GrantWrite RevokeWrite Transfer AcceptTransfer MoveOn SetFeed StartScreening StopScreening ReleaseScreened EraseMany",
-    evaluate: "Get History ListMine ListClosedTo ListForMe Tombstone Kept ListWritable Written ListWritten Authored ProveCustody Endangered GetFeed ListUnscreened GetScreening ListCharts ListRecentCharts",
+    evaluate: "Get History ListMine ListClosedTo ListForMe Tombstone Kept ListWritable Written Unwritable ListWritten Authored ProveCustody Endangered GetFeed ListUnscreened GetScreening ListWithholding ListCharts ListRecentCharts",
   },
   research: {
     submit: "PublishStudy Approve Suspend Settle Offer Accept Decline Withdraw Contribute Search AnswerSearch",
@@ -66,7 +66,7 @@ export const FUNCTIONS = {
     evaluate: "ListDuties ListProviders GetQuota GetObject GetChallenge ListTasks ListQuotas ListObjects",
   },
   telemetry: {
-    submit: "LinkDevice AcceptLink UnlinkDevice Anchor SetRule EndRule RaiseAlert Ack Escalate",
+    submit: "LinkDevice AcceptLink UnlinkDevice EraseBatches Anchor SetRule EndRule RaiseAlert Ack Escalate",
     evaluate: "ProveSample GetLink ListLinks ListBatches ListOpenAlerts ListAlerts",
   },
   token: {
@@ -89,7 +89,7 @@ export const ROUTES = [
   { route: {"argument":0,"bookmark":1,"by":"objectOrAll","kind":"mandate"}, names: "audit:ListForAuditor" },
   { route: {"argument":0,"by":"object","kind":"transaction"}, names: "audit:Get" },
   { route: {"argument":0,"by":"object","kind":"record"}, names: "consent:Check consent:Custodians consent:RecipientsOf office:Open records:Retract records:Open records:OpenAndGet records:OpenToPass records:Get records:History records:Erase records:Derive records:Tombstone records:Hold records:ReleaseHold records:Withdraw records:RequestWithdrawal records:Authored records:ProveCustody records:GetFeed" },
-  { route: {"argument":0,"by":"patient"}, names: "consent:MayMessage consent:EndAccessFor consent:Recipients consent:CustodiansFor identity:ApproveGuardian identity:AcceptGuardian identity:EndGuardian identity:Guardians identity:StartRecovery identity:VoteRecovery identity:ApproveRecovery identity:GetRecovery identity:ConfirmPatient identity:UnconfirmPatient office:Records office:Reopen office:Account records:OpenMany records:Browse records:Written records:ListWritten records:GetScreening" },
+  { route: {"argument":0,"by":"patient"}, names: "consent:MayMessage consent:EndAccessFor consent:Recipients consent:CustodiansFor identity:ApproveGuardian identity:AcceptGuardian identity:EndGuardian identity:Guardians identity:StartRecovery identity:VoteRecovery identity:ApproveRecovery identity:GetRecovery identity:ConfirmPatient identity:UnconfirmPatient office:Records office:Reopen office:Account records:OpenMany records:Browse records:Written records:Unwritable records:ListWritten records:GetScreening" },
   { route: {"argument":0,"by":"object","field":"grant","kind":"grant"}, names: "consent:Refer" },
   { route: {"argument":0,"by":"object","kind":"referral"}, names: "consent:AcceptReferral consent:EndReferral consent:GetReferral" },
   { route: {"argument":0,"by":"patient","field":"patient"}, names: "consent:Request consent:RequestOnce consent:BreakGlass identity:AddGuardian identity:ProveGuardianship office:Sign office:Close records:Add" },
@@ -98,11 +98,11 @@ export const ROUTES = [
   { route: {"by":"ward"}, names: "identity:ActFor" },
   { route: {"argument":0,"by":"object","kind":"link"}, names: "links:Open links:Get links:Serves" },
   { route: {"argument":0,"by":"object","field":"id","kind":"record"}, names: "records:AddVersion" },
-  { route: {"bookmark":1,"by":"all"}, names: "records:ListForMe records:ListCharts research:Collect" },
-  { route: {"bookmark":2,"by":"all"}, names: "records:ListRecentCharts" },
+  { route: {"bookmark":1,"by":"all"}, names: "records:ListForMe records:ListWithholding records:ListCharts research:Collect" },
   { route: {"argument":0,"by":"object","field":"record","kind":"record"}, names: "records:SetRetention" },
+  { route: {"bookmark":2,"by":"all"}, names: "records:ListRecentCharts" },
   { route: {"argument":1,"by":"object","kind":"record"}, names: "research:Contribute" },
-  { route: {"argument":0,"by":"object","kind":"device"}, names: "telemetry:AcceptLink telemetry:UnlinkDevice telemetry:GetLink telemetry:ListBatches telemetry:ListAlerts" },
+  { route: {"argument":0,"by":"object","kind":"device"}, names: "telemetry:AcceptLink telemetry:UnlinkDevice telemetry:EraseBatches telemetry:GetLink telemetry:ListBatches telemetry:ListAlerts" },
   { route: {"argument":0,"by":"object","field":"link","kind":"device"}, names: "telemetry:Anchor telemetry:SetRule telemetry:ProveSample" },
   { route: {"argument":0,"by":"object","kind":"rule"}, names: "telemetry:EndRule" },
   { route: {"argument":0,"by":"object","field":"rule","kind":"rule"}, names: "telemetry:RaiseAlert" },

@@ -58,6 +58,8 @@ export interface Contracts {
     listWritable(after: string, limit: number): Promise<Page<string>>;
     /** Returns those of the given records that the caller wrote for a patient who allows it. For practitioner. */
     written(patientId: string, recordIds: string[]): Promise<Record[]>;
+    /** Returns those of the ids whose records are erased or closed to their calling author, or all if the caller may not write. For practitioner. */
+    unwritable(patientId: string, recordIds: string[]): Promise<string[]>;
     /** Lists the first versions of the records that the caller wrote for a patient who allows it. For practitioner. */
     listWritten(patientId: string, after: string, limit: number): Promise<Page<Version>>;
     /** Returns a record to its patient, or to its author who may still write. For patient, practitioner. */
@@ -90,8 +92,12 @@ export interface Contracts {
     listUnscreened(after: string, limit: number): Promise<Page<Record>>;
     /** Returns whether a patient screens new records, and whether one is withheld from the caller. For patient, practitioner, insurer, researcher. */
     getScreening(patientId: string, purpose: Purpose): Promise<Screening>;
+    /** Lists the patients whose screening withholds a record from the caller. For patient, practitioner, insurer, researcher. */
+    listWithholding(purpose: Purpose, after: string, limit: number): Promise<Page<string>>;
     /** Lists the caller's patients, each with a digest of the records that the caller could open. For patient, practitioner, insurer, researcher. */
     listCharts(purpose: Purpose, after: string, limit: number): Promise<Page<ListedChart>>;
+    /** Lists the caller's patients, each with a digest of the readable records that were stored since a time. For patient, practitioner, insurer, researcher. */
+    listRecentCharts(purpose: Purpose, since: number, after: string, limit: number): Promise<Page<RecentChart>>;
     /** Erases several of the calling patient's records, all or none. For patient. */
     eraseMany(recordIds: string[]): Promise<Tombstone[]>;
   };
@@ -812,6 +818,8 @@ export interface Contracts {
     acceptLink(linkId: string): Promise<Link>;
     /** Ends a device link. For patient, device. */
     unlinkDevice(linkId: string): Promise<void>;
+    /** Erases the batches of an ended link that are not records. For patient. */
+    eraseBatches(linkId: string): Promise<void>;
     /** Adds a signed batch to the chain of a link. For device. */
     anchor(batch: NewBatch): Promise<void>;
     /** Sets an encrypted alert rule for a link. For practitioner. */
@@ -2356,6 +2364,12 @@ export type ReceivedInstalment = {
   number: number;
   paid: number;
   plan: string;
+};
+export type RecentChart = {
+  added: number;
+  digest: string;
+  owner: string;
+  versionsByOthers: number;
 };
 export type Recipient = {
   key: EncryptionKey;

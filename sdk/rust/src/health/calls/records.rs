@@ -364,12 +364,28 @@ pub fn get_screening(patient_id: &model::ids::Id, purpose: &model::vocabulary::P
     Call::evaluate("records:GetScreening", vec![encode(patient_id), encode(purpose)])
 }
 
+/// Lists the patients whose screening withholds a record from the caller.
+///
+/// Roles: `patient`, `practitioner`, `insurer`, `researcher`.
+/// The call evaluates `records:ListWithholding`.
+pub fn list_withholding(purpose: &model::vocabulary::Purpose, after: &str, limit: u32) -> Call<model::page::Page<model::ids::Id>> {
+    Call::evaluate("records:ListWithholding", vec![encode(purpose), encode(after), encode(limit)])
+}
+
 /// Lists the caller's patients, each with a digest of the records that the caller could open.
 ///
 /// Roles: `patient`, `practitioner`, `insurer`, `researcher`.
 /// The call evaluates `records:ListCharts`.
 pub fn list_charts(purpose: &model::vocabulary::Purpose, after: &str, limit: u32) -> Call<model::page::Page<model::records::ListedChart>> {
     Call::evaluate("records:ListCharts", vec![encode(purpose), encode(after), encode(limit)])
+}
+
+/// Lists the caller's patients, each with a digest of the readable records that were stored since a time.
+///
+/// Roles: `patient`, `practitioner`, `insurer`, `researcher`.
+/// The call evaluates `records:ListRecentCharts`.
+pub fn list_recent_charts(purpose: &model::vocabulary::Purpose, since: i64, after: &str, limit: u32) -> Call<model::page::Page<model::records::RecentChart>> {
+    Call::evaluate("records:ListRecentCharts", vec![encode(purpose), encode(since), encode(after), encode(limit)])
 }
 
 /// Erases several of the calling patient's records, all or none.
