@@ -194,9 +194,9 @@ impl Ledger for OwnLedger {
     }
 
     fn has_transaction(&self, channel: &str, tx_id: &str) -> bool {
-        self.0
-            .channel(channel)
-            .is_some_and(|it| matches!(it.ledger().tx_status(tx_id), Ok(Some(_))))
+        let Some(channel) = self.0.channel(channel) else { return false };
+        let status = channel.ledger().tx_status(tx_id).ok().flatten();
+        status.is_some_and(|it| it.code == TxValidationCode::Valid)
     }
 
     fn is_unopened(&self, channel: &str) -> bool {

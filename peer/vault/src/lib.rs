@@ -114,7 +114,7 @@ pub trait Ledger: Send + Sync + 'static {
     fn heights(&self, _channel: &str) -> Option<tokio::sync::watch::Receiver<u64>> {
         None
     }
-    /// Whether the peer has committed a transaction.
+    /// Whether the peer has committed a transaction as valid.
     fn has_transaction(&self, channel: &str, tx_id: &str) -> bool {
         self.valid_transaction(channel, tx_id).is_some()
     }

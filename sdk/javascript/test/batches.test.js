@@ -104,6 +104,23 @@ test("a batch asks the vaults before its commit is reported, and again after a l
   assert.ok(steps.slice(0, steps.indexOf("committed")).includes("shares"));
 });
 
+test("an access that loses a conflict is repeated, and no vault counts a refusal", async () => {
+  const [{ id }, attempts, answers] = [await add("finding in conflict"), new Set(), []];
+  let conflict;
+  const reader = await through(doctor, (call, _org, method, _request, headers) => {
+    if (!method.endsWith("/Submit") && !headers?.[AFTER]) return call();
+    conflict ??= alice.contracts.records.hide(id).then(() => alice.contracts.records.unhide(id));
+    const answer = conflict.then(() => call());
+    if (headers[AFTER]) attempts.add(headers[AFTER]);
+    answers.push(answer.catch((error) => error.code));
+    return answer;
+  });
+  assert.equal(textOf((await reader.records.open(id, "TREAT")).content), "finding in conflict");
+  assert.ok(attempts.size > 1);
+  assert.ok(!(await Promise.all(answers)).includes("CR-VLT-031"));
+  await alice.records.erase(id);
+});
+
 test("a vault that cannot wait for a commit is asked too early only once", async () => {
   const early = [];
   const reader = await through(doctor, (call, org, _method, _request, headers) =>
