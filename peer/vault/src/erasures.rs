@@ -26,10 +26,16 @@ const PREFIX: &str = "e/";
 // === impl Inner ===
 
 impl Inner {
-    /// Whether the record or the device link's batches were erased, as this vault's own ledger tells.
+    /// Whether the record was erased, as this vault's own ledger tells.
     pub(crate) fn is_erased(&self, channel: &str, record: &Id) -> bool {
-        let state = self.state(channel);
-        access::is_erased(&state, record) || vaults::is_erased(&state, record)
+        access::is_erased(&self.state(channel), record)
+    }
+
+    /// Whether a content belongs to an erased record, or is an erased device batch.
+    pub(crate) fn is_content_erased(&self, kept: &Kept) -> bool {
+        let Kept { cid, channel, record, version, .. } = kept;
+        self.is_erased(channel, record)
+            || vaults::is_erased(&self.state(channel), record, *version, cid)
     }
 
     /// Erases what is due of everything that this vault keeps; answers how many contents left it.
@@ -39,7 +45,7 @@ impl Inner {
             let kept = self.store.kept_after(&after)?;
             let Some(last) = kept.last() else { return Ok(erased) };
             after = last.key();
-            for kept in kept.iter().filter(|kept| self.is_erased(&kept.channel, &kept.record)) {
+            for kept in kept.iter().filter(|kept| self.is_content_erased(kept)) {
                 erased += u64::from(self.erase(kept)?);
             }
         }
@@ -49,7 +55,7 @@ impl Inner {
     /// erased once more.
     fn erase(&self, kept: &Kept) -> Result<bool, Error> {
         let _writing = self.store.writing();
-        let is_live = |other: &Kept| !self.is_erased(&other.channel, &other.record);
+        let is_live = |other: &Kept| !self.is_content_erased(other);
         let named_elsewhere = self.store.kept_as(&kept.cid)?.iter().any(is_live);
         if !named_elsewhere {
             self.contents.remove(kept.cid.as_str())?;

@@ -134,7 +134,7 @@ impl Inner {
 
     /// Whether this vault should still have the ciphertext.
     pub(crate) fn still_keeps(&self, kept: &Kept) -> bool {
-        !self.is_erased(&kept.channel, &kept.record) && self.store.has(&kept.key()).unwrap_or(true)
+        !self.is_content_erased(kept) && self.store.has(&kept.key()).unwrap_or(true)
     }
 
     fn replace(&self, kept: &Kept, incoming: Incoming) -> Result<(), Error> {

@@ -216,7 +216,7 @@ impl VaultService {
     /// Goes through the places of a content until there are enough copies.
     async fn look_after(&self, kept: &Kept) -> Round {
         let mut round = Round { contents: 1, ..Round::default() };
-        if self.0.is_erased(&kept.channel, &kept.record) {
+        if self.0.is_content_erased(kept) {
             self.sweep_soon();
             return round;
         }

@@ -75,7 +75,7 @@ impl Inner {
         let root = whole.root();
         let claim = &upload.claim;
         if upload.is_copy {
-            if self.is_erased(&claim.channel, &claim.record) {
+            if self.is_content_erased(&Kept::of(claim)) {
                 return Err(Error::Denied); // since it began
             }
             whole.place()?;
@@ -104,9 +104,7 @@ impl Inner {
     /// Whether this vault's own ledger names what another vault sends. If not, it counts against that peer's quota, and expires
     /// like any upload. Fails if the copy is not wanted here.
     fn is_named_copy(&self, claim: &Claim) -> Result<bool, Error> {
-        if self.is_away(&claim.channel, &claim.record)
-            || self.is_erased(&claim.channel, &claim.record)
-        {
+        if self.is_away(&claim.channel, &claim.record) || self.is_content_erased(&Kept::of(claim)) {
             return Err(Error::Denied);
         }
         let is_named = is_named(self, claim);

@@ -111,7 +111,7 @@ impl VaultService {
             tokio::time::sleep(if is_on_disk { pause / READ_BACK_STEPS } else { pause }).await;
             let (page, mut bytes) = (self.0.store.kept_in_turn(&after).unwrap_or_default(), 0);
             for kept in page.iter().take(READ_BACK_CONTENTS) {
-                if self.0.is_erased(&kept.channel, &kept.record) {
+                if self.0.is_content_erased(kept) {
                     // A copy can arrive just after the sweep that followed its erasure.
                     self.sweep_soon();
                 } else if !self.0.is_damaged(&kept.cid) {

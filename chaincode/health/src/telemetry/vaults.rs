@@ -35,7 +35,11 @@ pub fn home(state: &dyn Committed, link: &Id) -> Option<MspId> {
     read::<Link>(state, &store::link(link)).ok().map(|it| it.home)
 }
 
-/// Whether the patient has erased a link's batches. A patient chooses the link's id, so that never counts for a record with this id.
-pub fn is_erased(state: &dyn Committed, link: &Id) -> bool {
-    state.value(&store::erased(link)).is_some() && state.value(&records::record(link)).is_none()
+/// Whether a content is this batch of a link whose batches the patient has erased.
+///
+/// A patient chooses the link's id, so a record can have it too, also one that this ledger does not have yet.
+pub fn is_erased(state: &dyn Committed, link: &Id, seq: u64, cid: &ContentId) -> bool {
+    state.value(&store::erased(link)).is_some()
+        && anchored(state, link, seq).as_ref() == Some(cid)
+        && state.value(&records::record(link)).is_none()
 }

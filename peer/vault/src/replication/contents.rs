@@ -81,7 +81,7 @@ impl Inner {
         if has_bytes && (self.store.has(key)? || self.store.has(&kept.key())?) {
             return Ok(None);
         }
-        let is_gone = self.is_erased(&kept.channel, &kept.record)
+        let is_gone = self.is_content_erased(&kept)
             || self.places(&kept).is_some_and(|it| !it.is_here && !it.is_home)
             || claim.as_ref().is_some_and(|it| self.is_past(&it.channel, it.at, now()));
         Ok((!is_gone).then_some(Wanted { kept, claim, has_bytes }))
@@ -90,7 +90,7 @@ impl Inner {
     fn adopt(&self, wanted: &Wanted, incoming: Option<Incoming>) -> Result<(), Error> {
         let Wanted { kept, claim, .. } = wanted;
         let whole = incoming.map(Incoming::finish).transpose()?;
-        if self.is_erased(&kept.channel, &kept.record) {
+        if self.is_content_erased(kept) {
             return Ok(());
         }
         let place = || whole.map_or(Ok(()), |whole| whole.place());

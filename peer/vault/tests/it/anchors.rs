@@ -118,3 +118,17 @@ async fn erasing_batches_removes_every_copy_and_spares_records() {
     assert!(monitoring.fleet.readable(&cids[0], &batch).await.is_empty());
     assert_eq!(monitoring.fleet.readable(&cids[1], &record).await, [0, 1, 2]);
 }
+
+#[tokio::test]
+async fn erasing_batches_spares_a_record_that_is_not_committed_yet() {
+    let (monitoring, record) = (Monitoring::new().await, content(100));
+    let Monitoring { fleet, patient, link, .. } = &monitoring;
+    let cid = monitoring.upload(&record, link).await;
+    for function in ["telemetry:UnlinkDevice", "telemetry:EraseBatches"] {
+        fleet.ward.act(patient, &[function, link.as_str()]);
+    }
+    assert_eq!(fleet.vault(0).service.sweep(now()).await.unwrap().removed, 0);
+    fleet.ward.record_as(patient, patient, &cid, link.clone());
+    monitoring.after_two_days().await;
+    assert_eq!(fleet.readable(&cid, &record).await, [0, 1, 2]);
+}
