@@ -189,14 +189,8 @@ impl Download<'_> {
     }
 
     fn add(&mut self, text: &str, value: &Value) -> Outcome<()> {
-        let (Request { server, wanted, links, .. }, name) = (self.request, name(value));
-        // A Patient who has joined the export may have older data, which is not among the changes.
-        let has_joined = self.export.increments > 0
-            && is_patient(&name)
-            && !self.export.resources.contains_key(&name)
-            && (value.get("link").is_some()
-                || links.people(value).iter().any(|it| wanted.contains_key(it)));
-        self.needs_full |= has_joined || word(value, "id").is_empty();
+        let Request { server, links, .. } = self.request;
+        self.needs_full |= has_joined(&self.export, links, value) || word(value, "id").is_empty();
         self.export
             .referred
             .extend(server.named(value).filter(|it| !is_patient(it)).map(str::to_owned));
@@ -252,6 +246,16 @@ impl Download<'_> {
         self.export.findings.deleted.append(&mut missing);
         Ok(())
     }
+}
+
+/// A Patient who has joined the export may have older data, which is not among the changes.
+///
+/// That includes somebody who is not read in this round, because a later round reads them from the same export.
+fn has_joined(export: &Export, links: &Links, value: &Value) -> bool {
+    export.increments > 0
+        && value["resourceType"] == "Patient"
+        && !export.resources.contains_key(&name(value))
+        && (value.get("link").is_some() || !links.people(value).is_empty())
 }
 
 /// The entries of one list over all pages of a manifest, each with its name in messages and whether it needs the token.

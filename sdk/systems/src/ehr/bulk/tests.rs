@@ -63,3 +63,14 @@ fn the_smallest_batches_give_the_same_charts_as_one_batch() {
     assert_eq!(apart, together);
     assert_eq!(Vec::from_iter(apart.values().map(BTreeSet::len)), [9; 3]);
 }
+
+#[test]
+fn any_mapped_patient_who_joins_the_changes_needs_a_full_export() {
+    let mut export = Export::new("https://ehr.example", &std::env::temp_dir()).unwrap();
+    let ([known, ..], [new, ..]) = (chart("1"), chart("2"));
+    export.add(&known.to_string(), &known).unwrap();
+    export.increments = 1;
+    let unmapped = json!({"resourceType": "Patient", "id": "3"});
+    let joined = [known, new, unmapped].map(|it| has_joined(&export, &Links::default(), &it));
+    assert_eq!(joined, [false, true, false]);
+}

@@ -8,10 +8,7 @@ use carecord_sdk::health::calls;
 use futures::{StreamExt, TryStreamExt, stream};
 
 use super::{AT_ONCE, Shelf};
-use crate::ledger;
-
-/// The answer of a peer whose release has no screening.
-const NO_SUCH_FUNCTION: &str = "CR-CC-001";
+use crate::{NO_SUCH_FUNCTION, ledger};
 
 pub(super) async fn withheld(
     shelf: &Shelf,

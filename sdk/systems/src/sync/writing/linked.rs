@@ -3,16 +3,16 @@
 
 use std::collections::BTreeSet;
 
-use carecord_client::error::Outcome;
+use carecord_client::error::{Failure, Outcome};
 use carecord_health::error::ABSENT;
 use carecord_health::ids::Id;
 use carecord_sdk::health::calls::office::account;
 
 use super::Writer;
 use crate::ehr::{KINDS, Known};
-use crate::ledger;
 use crate::sync::journal::{Page, Written};
 use crate::sync::placing::is_visit;
+use crate::{NO_SUCH_FUNCTION, ledger};
 
 impl Writer {
     /// Adds the parts of the patient's duplicates to `page`, and removes those of an undone link.
@@ -52,7 +52,7 @@ impl Writer {
             return Ok(());
         }
         let duplicates = match ledger(|| self.me.call(account(patient))).await {
-            Err(failure) if failure.is(ABSENT) => return Ok(()),
+            Err(failure) if means_no_link(&failure) => return Ok(()),
             found => found?.duplicates,
         };
         for duplicate in &duplicates {
@@ -84,7 +84,7 @@ impl Writer {
     /// The account that has a duplicate's records.
     pub(super) async fn kept_account(&self, patient: &Id) -> Outcome<Option<Id>> {
         match ledger(|| self.me.call(account(patient))).await {
-            Err(failure) if failure.is(ABSENT) => Ok(None),
+            Err(failure) if means_no_link(&failure) => Ok(None),
             found => found.map(|it| it.duplicate_of),
         }
     }
@@ -105,8 +105,27 @@ impl Writer {
     }
 }
 
+/// Peers of 0.3.0 have no records office, and accounts are linked only when all peers are upgraded.
+fn means_no_link(failure: &Failure) -> bool {
+    failure.is(ABSENT) || failure.code() == NO_SUCH_FUNCTION
+}
+
 /// After a merge in the EHR, only the visits may still be the same.
 fn is_copy_of(page: &Page, chart: &Known) -> bool {
     !page.known.patients.is_disjoint(&chart.patients)
         || page.parts.keys().any(|it| is_visit(it) && chart.names.contains(it))
+}
+
+#[cfg(test)]
+mod tests {
+    use carecord_client::error::Exit;
+
+    use super::*;
+
+    #[test]
+    fn a_peer_without_a_records_office_has_no_linked_accounts() {
+        let failures = ["CR-CC-001", "CR-CC-030", "CR-CC-011"]
+            .map(|it| Failure::foreign(it, Exit::Failed, "refused"));
+        assert_eq!(failures.map(|it| means_no_link(&it)), [true, true, false]);
+    }
 }
