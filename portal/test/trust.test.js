@@ -6,6 +6,7 @@ import { after, test } from "node:test";
 import { unpem } from "../../sdk/javascript/src/bytes.js";
 import { sha256 } from "../../sdk/javascript/src/crypto/hash.js";
 import { isPeerOf } from "../../sdk/javascript/src/endorsement/organisations.js";
+import { CarecordError } from "../../sdk/javascript/src/error.js";
 import { registration } from "../../sdk/javascript/src/health/registration.js";
 import { all, base64, hex, Portal, spkiOf, textOf, utf8 } from "../../sdk/javascript/src/index.js";
 import { fromFolder } from "../../sdk/javascript/src/node/index.js";
@@ -67,6 +68,15 @@ test("an audit entry is hidden only with the keys of two organisations' peers", 
   for (const [name, signerOf] of Object.entries(signers))
     await assert.rejects(auditLog(editing(withoutDoctor, signerOf)), FORGED, name);
   assert.ok(!showsDoctor(await auditLog(editing(withoutDoctor, (org) => peerOf(net.dir, org)))));
+});
+
+test("the audit log can fall back to an older function if only one of the two peers lacks the new one", async () => {
+  for (const isOwn of [true, false]) {
+    const older = (message, org) =>
+      (org === patient.org) === isOwn ? Promise.reject(new CarecordError("CR-CC-001", "no such function")) : message;
+    const { contracts } = await behind(patient, portal.transport, "audit:ListMineLatest", older);
+    await assert.rejects(contracts.audit.listMineLatest("", 10), { code: "CR-CC-001" });
+  }
 });
 
 test("an earlier answer with genuine signatures is refused", async () => {

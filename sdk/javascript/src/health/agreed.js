@@ -23,10 +23,10 @@ export const agreedUnlessOlder = (gateway, call) =>
 /** Like `agreed`, but two witnesses can answer while the hospital is down. No key may depend on it. @param {Gateway} gateway @param {Call} call */
 export const crossChecked = (gateway, call) => gateway.query(call, (there, it) => twoAlike(there, it, false));
 
-/** An evaluation by one peer; through a portal, the audit log needs two. @param {Gateway} gateway @param {Call} call */
+/** An evaluation by one peer; through a portal, the audit log needs two, and either may lack the function. @param {Gateway} gateway @param {Call} call */
 export const evaluated = (gateway, call) =>
   gateway.transport.roots && `${call.args[0]}`.startsWith("audit:")
-    ? crossChecked(gateway, call)
+    ? gateway.query(call, (there, it) => twoAlike(there, it, false, NO_SUCH_FUNCTION))
     : gateway.evaluate(call);
 
 /** The answer of the gateway's own organisation, which a portal cannot alter. @param {Gateway} gateway @param {Call} call */
