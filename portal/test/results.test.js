@@ -1,4 +1,4 @@
-// Ages, units, ranges and labels in plain words, and the geometry of graphs.
+// Ages, units, ranges and labels in plain words, the geometry of graphs, and when a chart has no new result.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -6,6 +6,7 @@ import { labelled, periodsOf, scaleOf } from "../web/app/graph/scale.js";
 import { ageOn } from "../web/app/health/age.js";
 import { shortDose } from "../web/app/health/doses.js";
 import { plainRange, plainUnits, withoutRepeats, writtenBounds, writtenQuantity } from "../web/app/health/plain.js";
+import { isListed } from "../web/app/recent.js";
 
 const DAY_MS = 86_400_000;
 
@@ -75,4 +76,12 @@ test("a coded dose is left out only if it repeats the prescriber's text", () => 
     "As directed (recorded as twice a day)",
   ])
     assert.equal(shortDose(dose), dose);
+});
+
+test("a list from a peer that lacks a new record or version does not settle a chart", () => {
+  const chart = { from: 10, added: 1, revised: ["second"] };
+  const [first, second] = ["first", "second"].map((dataKey) => ({ created: 1, dataKey }));
+  const added = { created: 10, dataKey: "new" };
+  assert.ok(isListed(chart, [second, added]));
+  for (const records of [[first, added], [second], undefined]) assert.ok(!isListed(chart, records));
 });

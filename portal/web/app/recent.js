@@ -5,6 +5,7 @@ import { allCharts } from "./charts.js";
 import { all } from "./sdk.js";
 
 /** @import { RecentChart } from "./model.js" */
+/** @import { Listed } from "./sdk.js" */
 /** @import { Session } from "./session.js" */
 
 const DAY_SECONDS = 86_400;
@@ -18,7 +19,17 @@ export const recentFrom = (me) => (Math.floor(me.now() / DAY_SECONDS) - RECENT_D
 export async function recentCharts(me, from = recentFrom(me)) {
   const charts = await all(me.contracts.records.listRecentCharts, me.purpose, from).catch(unlessOlderPeer);
   if (charts) return charts.map((it) => ({ ...it, from }));
-  return (await allCharts(me)).filter((it) => it.records > 0).map((it) => ({ ...it, added: it.records, from: 0 }));
+  const readable = (await allCharts(me)).filter((it) => it.records > 0);
+  return readable.map((it) => ({ ...it, added: it.records, revised: [], from: 0 }));
+}
+
+/**
+ * Whether a patient's listed records include all that an entry covers. After a failover they can come from a peer that is behind.
+ * @param {RecentChart & { from: number }} chart @param {Listed[]} [records]
+ */
+export function isListed({ from, added, revised }, records) {
+  const keys = new Set(records?.map((it) => it.dataKey));
+  return records?.filter((it) => it.created >= from).length === added && revised.every((it) => keys.has(it));
 }
 
 /** All offers to the caller, and at least the recent referrals that were answered. @param {Session} me */

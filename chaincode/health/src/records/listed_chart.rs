@@ -27,6 +27,8 @@ json_object! {
         pub owner: Id,
         /// How many of them are new records. The others have a new version.
         pub added: u64,
+        /// The current data key id of each that has more than one version.
+        pub revised: Vec<Id>,
         /// A hash of their ids and versions.
         pub digest: String,
         /// How many versions those records have whose author is not the reader.

@@ -15,6 +15,7 @@ use carecord_health::{
 
 use crate::{
     people,
+    records::new_version,
     town::{
         Person, Town, YEAR, add_record, appoint, assert_valid, grant_to, new_record, random_id,
         register,
@@ -177,6 +178,10 @@ fn the_inbox_follows_recent_records_and_does_not_read_old_ones() {
         let _: Value = town.ok(&patient.identity, &[function, id]);
         assert_eq!(&chart(&mut town), expected, "{function}");
     }
+    let version = new_version(&old, 2);
+    let _: Value = town.ok(&patient.identity, &["records:AddVersion", &version.to_string()]);
+    let RecentChart { added, revised, .. } = chart(&mut town);
+    assert_eq!((added, json!(revised)), (1, json!([version["dataKey"]])));
     // Each copy has three audit entries, which is too many to search the log.
     repeat_rows(&mut town, &record, 700);
     assert_eq!(chart(&mut town).added, 701);

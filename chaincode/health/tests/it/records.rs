@@ -213,7 +213,7 @@ fn a_version_is_added_by_author_owner_or_whoever_may_submit_and_by_no_colleague(
     town.refused(&author.identity, &["records:AddVersion", &next], "CR-CC-030");
 }
 
-fn new_version(record: &str, number: u64) -> Value {
+pub(crate) fn new_version(record: &str, number: u64) -> Value {
     json!({"id": record, "version": number, "cid": random_cid(), "size": 5, "suite": 1,
            "dataKey": random_id(), "commitment": hex::encode(random_bytes::<32>())})
 }

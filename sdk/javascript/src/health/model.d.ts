@@ -2369,6 +2369,7 @@ export type RecentChart = {
   added: number;
   digest: string;
   owner: string;
+  revised: string[];
   versionsByOthers: number;
 };
 export type Recipient = {

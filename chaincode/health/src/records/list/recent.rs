@@ -49,9 +49,11 @@ pub(crate) fn list(
             scan_candidates(context, &mut scan, &view, &owner, since)?;
             let records = stored_since(context, std::mem::take(&mut scan.items), since)?;
             let added = records.iter().filter(|it| it.created >= since).count() as u64;
+            let revised =
+                records.iter().filter(|it| it.version > 1).map(|it| it.data_key.clone()).collect();
             let ListedChart { owner, digest, versions_by_others, .. } =
                 listed(owner, &reader.id, &records, Vec::new());
-            items.push(RecentChart { owner, added, digest, versions_by_others });
+            items.push(RecentChart { owner, added, revised, digest, versions_by_others });
         }
         if items.len() == limit || scan.looked_at >= SCAN_MAX {
             break;

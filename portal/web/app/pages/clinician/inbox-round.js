@@ -5,7 +5,7 @@ import { arrivalsOf } from "../../health/arrivals.js";
 import { withholding } from "../../health/screening.js";
 import { unseenRecords } from "../../messages/unread.js";
 import { readPrivate, updatePrivate } from "../../private-store.js";
-import { recentCharts } from "../../recent.js";
+import { isListed, recentCharts } from "../../recent.js";
 import { readableOnce } from "../../visits/schedule.js";
 
 /** @import { Session } from "../../session.js" */
@@ -45,11 +45,8 @@ async function unsettled(me) {
 async function settle(me, { charts, settled, since, isWhole, records }) {
   const [arrivals, unseen] = await Promise.all([arrivalsOf(me, records, isWhole), unseenRecords(me, records)]);
   const [waiting, checked] = [new Set([...arrivals.waiting, ...unseen.map(ownerOf)]), grouped(records, ownerOf)];
-  // If the counts differ, the chart has changed between the two lists.
-  const isChecked = (/** @type {typeof charts[0]} */ { owner, from, added }) =>
-    checked.get(owner)?.filter((it) => it.created >= from).length === added;
   const digests = charts
-    .filter((it) => settled.has(it.digest) || (isChecked(it) && !waiting.has(it.owner)))
+    .filter((it) => settled.has(it.digest) || (isListed(it, checked.get(it.owner)) && !waiting.has(it.owner)))
     .map((it) => it.digest)
     .slice(0, SETTLED_MAX);
   // Without this the same charts are only listed again.
