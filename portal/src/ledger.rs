@@ -5,10 +5,8 @@ use carecord_client::error::{Failure, Outcome};
 use carecord_client::session::{from_sdk, retry};
 use carecord_health::homes::Home;
 use carecord_health::ids::Id;
-use carecord_sdk::{Contract, Gateway};
+use carecord_sdk::{Contract, Gateway, NO_SUCH_FUNCTION};
 use serde::de::DeserializeOwned;
-
-const NO_SUCH_FUNCTION: &str = "CR-CC-001";
 
 pub(crate) struct Ledger(pub(crate) Contract);
 

@@ -5,6 +5,7 @@ use carecord_health::home;
 use carecord_health::homes::Home;
 use carecord_health::ids::MspId;
 use carecord_proto::common::Envelope;
+use carecord_sdk::NO_SUCH_FUNCTION;
 use carecord_sdk::health::calls;
 
 use super::Main;
@@ -13,9 +14,6 @@ use crate::codes::Code;
 use crate::configuring::Current;
 use crate::error::{Failure, Outcome};
 use crate::session::Session;
-
-/// The answer of an earlier release's peer.
-const NO_SUCH_FUNCTION: &str = "CR-CC-001";
 
 /// Fails if a configuration update would leave records with too few key-share holders.
 pub(crate) async fn refuse_lost_records(

@@ -15,7 +15,8 @@ pub(crate) const ANSWERS_DIFFER: &str = "peers of two organisations answer diffe
 const ENDORSERS_DIFFER: &str = "ProposalResponsePayloads do not match";
 /// What an orderer says of a transaction that is larger than the channel allows.
 const TOO_LARGE: &str = "exceeds maximum allowed";
-const NO_SUCH_FUNCTION: &str = "CR-CC-001";
+/// The error code for a contract function that a peer lacks, for example because it runs an earlier release.
+pub const NO_SUCH_FUNCTION: &str = "CR-CC-001";
 /// The step of an error that stands for another one, which has no room for an effect.
 const OPERATION: &str = "operation";
 /// Entries of a status's metadata that this SDK sets. [`Error`] is a released enum, so it can get no field for them.

@@ -41,7 +41,7 @@ pub use carecord_monitoring::otlp;
 pub use commit::{Commit, Status};
 pub use contract::Contract;
 pub use effect::{Effect, observed, operation};
-pub use error::{Error, is_conflict};
+pub use error::{Error, NO_SUCH_FUNCTION, is_conflict};
 pub use gateway::{Deadlines, Gateway};
 pub use network::Network;
 pub use proposal::{Proposal, ProposalBuilder};

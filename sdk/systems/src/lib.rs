@@ -17,13 +17,11 @@ mod sync;
 
 use carecord_client::error::Outcome;
 use carecord_client::session::{from_sdk, retry};
+use carecord_sdk::NO_SUCH_FUNCTION;
 
 pub use facade::{Admit, Fhir};
 pub use question::Question;
 pub use sync::{Sync, SyncObserver, SyncRound};
-
-/// What a peer of an older release says of a newer function.
-const NO_SUCH_FUNCTION: &str = "CR-CC-001";
 
 /// A call of the ledger, again while its failure is a passing one.
 async fn ledger<T, F: Future<Output = Result<T, carecord_sdk::Error>>>(

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use carecord_health::consent::{Grant, NewRequest};
 use carecord_health::vocabulary::{Decision, Purpose, Role, Verb};
+use carecord_sdk::NO_SUCH_FUNCTION;
 use carecord_sdk::health::{Person, calls, random_id};
 use clap::Args;
 
@@ -15,8 +16,6 @@ use crate::error::Outcome;
 use crate::homes::across;
 use crate::session::from_sdk;
 
-/// The answer of a peer of an earlier release.
-const NO_SUCH_FUNCTION: &str = "CR-CC-001";
 const DAY_S: i64 = 86_400;
 const COLUMNS: [(&str, &str); 5] = [
     ("GRANT", "/id"),
