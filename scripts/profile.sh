@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Records which code is busy, for scripts/release.sh: to be run before a release, on a quiet machine (three quarters of an hour).
-# Needs the Rust component llvm-tools. Writes network/profile/<machine>.gz, and what it is for.
+# Needs the Rust component llvm-tools, or a conda client. Writes network/profile/<machine>.gz, and what it is for.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . scripts/env.sh
@@ -10,7 +10,11 @@ scripts/rocksdb.sh servers
 for_servers
 host=$(rustc -vV | sed -n 's/^host: //p')
 merge=$(rustc --print sysroot)/lib/rustlib/$host/bin/llvm-profdata
-[ -x "$merge" ] || rustup component add llvm-tools
+if [ ! -x "$merge" ]; then
+  llvm=$(rustc -vV | sed -n 's/^LLVM version: //p')
+  merge=$CARECORD_CACHE/llvm-$llvm/bin/llvm-profdata
+  [ -x "$merge" ] || conda_install "$CARECORD_CACHE/llvm-$llvm" "llvm-tools=$llvm"
+fi
 work=$CARECORD_CACHE/profiling
 rm -rf "$work/counts" "$work/network" "$work/homes"
 CARGO_TARGET_DIR=$work/target \
