@@ -112,7 +112,7 @@ impl Chart {
         self.patient = session.person(session.file().user("alice")?, CHANNEL)?;
         counted("shares for the new key", self.shares_for(&self.patient).await?, size * KEEPERS)?;
         let ids = Vec::from_iter(self.records.iter().map(Id::as_str)).join(" ");
-        let erase = format!("record erase --as alice {ids}");
+        let erase = format!("record erase --batch --as alice {ids}");
         let erased = self.step("erase", [erase.as_str(); 2], size / 10).await?;
         let confirmed = erased.lines().filter(|line| !line.contains("when back")).count();
         counted("erasures with all receipts", confirmed, size)?;
