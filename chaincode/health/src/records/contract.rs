@@ -232,7 +232,7 @@ fn moving(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "AcceptTransfer",
-                "accepts a patient who wants to move to the caller's hospital",
+                "accepts a patient who wants to move to the caller's hospital, or repeats a finished move",
                 &["patientId"],
                 transfer::accept,
             )

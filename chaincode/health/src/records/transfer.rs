@@ -10,8 +10,11 @@
 //! each step: its peers do, since the contract says so. What was not moved yet works as before. Who wrote a record, and whose
 //! law keeps it, does not change.
 
+mod rows;
+
 use carecord_chaincode::{Context, ContractError, json_object};
 
+use self::rows::MOVED;
 use crate::{
     audit::{self, Act, Step},
     common_events::{PATIENT_MOVED, SubjectChange},
@@ -19,36 +22,11 @@ use crate::{
     error,
     homes::placement,
     ids::{Id, MspId},
-    model::{Org, Record, Subject},
+    model::{Org, Subject},
     page, person, policy,
     state_keys::{self, records as keys},
-    store,
     vocabulary::{OrgKind, Role},
 };
-
-/// The tables of each stage. Their first attribute is the patient. Clients rely on the number of stages.
-const MOVED: [&[&str]; 3] = [
-    &["owned"],
-    &["grant"],
-    &[
-        "linked",
-        "ended",
-        "request",
-        "accessend",
-        "revokedincircles",
-        "screening",
-        "sharing",
-        "guardian",
-        "agreement",
-        "proposer",
-        "contacts",
-        "recovery",
-        "recovered",
-        "closure",
-        "accountlinks",
-        "refiled",
-    ],
-];
 
 json_object! {
     /// A patient's way to another home.
@@ -119,17 +97,20 @@ fn take_suspended(context: &mut Context<'_>, patient: &Id) -> Result<Option<Move
     context.delete(&key).map(|()| Some(suspended))
 }
 
-/// `AcceptTransfer(patientId)`.
+/// `AcceptTransfer(patientId)`. After a finished move it only restarts `MoveOn`, for rows that an earlier release left behind.
 pub(super) fn accept(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let org = person::admin_org_of(context, OrgKind::Hospital)?.msp;
     let key = keys::moving(&id);
     let way: Option<Move> = context.get(&key)?;
-    let way = way.filter(|way| way.to == org && way.accepted.is_none());
+    let way = way.filter(|way| way.to == org && !way.is_under_way());
     let patient = person::patient(context, &id)?;
     let (Some(mut way), Some(mut patient)) = (way, patient) else {
         return Err(error::ABSENT.because("no such patient, or none who wants to come"));
     };
     refuse_home_patient(context, &id)?;
+    if way.is_done() {
+        return context.put(&key, &Move { stage: 0, ..way });
+    }
     take_suspended(context, &id)?;
     context.delete(&state_keys::identity::member(&patient.msp, &id))?;
     context.put(&state_keys::identity::member(&org, &id), &Role::Patient)?;
@@ -187,9 +168,11 @@ fn take_page(
         if limit == 0 {
             return Ok(format!("{table}/"));
         }
-        let listed = page::index(context, table, &[patient.id.as_str()], after, limit)?;
+        let prefix = rows::prefix(table, &patient.id);
+        let prefix = Vec::from_iter(prefix.iter().map(String::as_str));
+        let listed = page::index(context, table, &prefix, after, limit)?;
         for attributes in &listed.items {
-            take(context, patient, table, attributes)?;
+            rows::take(context, patient, table, attributes)?;
         }
         if !listed.next.is_empty() {
             return Ok(if table == tables[0] {
@@ -201,45 +184,6 @@ fn take_page(
         (limit, after) = (limit.saturating_sub(listed.items.len()), "");
     }
     Ok(String::new())
-}
-
-/// Takes one thing over to the patient's new home.
-fn take(
-    context: &mut Context<'_>,
-    patient: &Subject,
-    kind: &str,
-    attributes: &[String],
-) -> Result<(), ContractError> {
-    let mut whole = vec![patient.id.as_str()];
-    whole.extend(attributes.iter().map(String::as_str));
-    let ids: Vec<Id> = attributes.iter().filter_map(|a| Id::new(a.as_str())).collect();
-    let row = store::build(kind, &whole);
-    let of = |table: &str, id: &Id| store::build(table, &[id.as_str()]);
-    let keys = match (kind, ids.as_slice()) {
-        ("owned", [id]) => {
-            let key = keys::record(id);
-            let Some(mut record) = context.get::<Record>(&key)? else { return Ok(()) };
-            record.home = patient.msp.clone();
-            context.put(&key, &record)?;
-            vec![key, of("derived", id), of("retention", id), of("screened", id)]
-        }
-        ("grant" | "ended", [.., id]) => {
-            vec![row, consent::keys::revoked_without_home(id), of("givenunder", id)]
-        }
-        ("linked", [group, subject]) => {
-            vec![row, consent::keys::links(subject, &patient.id, group)]
-        }
-        ("guardian", [guardian]) => vec![row, state_keys::identity::ward(guardian, &patient.id)],
-        ("sharing", [id]) => vec![row, of("link", id)],
-        _ => vec![row],
-    };
-    let mut stored = Vec::new();
-    for key in keys {
-        if context.stub().peek_state(&key)?.is_some() {
-            stored.push(key);
-        }
-    }
-    policy::protect(context, &patient.msp, &stored)
 }
 
 fn refuse_home_patient(context: &mut Context<'_>, patient: &Id) -> Result<(), ContractError> {

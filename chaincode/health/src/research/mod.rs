@@ -23,6 +23,7 @@ pub(crate) use data::is_study_copy;
 pub use data::{NewSearch, SEARCHES_MAX};
 pub use keys::tag;
 pub use model::{Answer, Contribution, Party, PartyStatus, Place, Search, Study, StudyStatus};
+pub(crate) use parties::party_keys;
 pub use parties::{Acceptance, OFFER_SECONDS};
 pub use studies::{LIFE_SECONDS_MAX, NewStudy, PLACES_MAX, SMALLEST_MIN};
 

@@ -83,6 +83,19 @@ pub(super) fn offer(
     Ok(party)
 }
 
+/// The keys of a patient's participation, and of their place unless another patient has taken it since.
+pub(crate) fn party_keys(
+    context: &mut Context<'_>,
+    study: &Id,
+    patient: &Id,
+) -> Result<Vec<String>, ContractError> {
+    let key = keys::party(study, patient);
+    let Some(party) = context.get::<Party>(&key)? else { return Ok(Vec::new()) };
+    let place = keys::place(study, party.place);
+    let is_held = context.get::<Place>(&place)?.is_some_and(|it| it.patient == *patient);
+    Ok(if is_held { vec![key, place] } else { vec![key] })
+}
+
 /// Frees a place whose offer nobody answered in time; refuses one that is taken.
 fn free(context: &mut Context<'_>, study: &Study, place: u32) -> Result<(), ContractError> {
     let taken = || error::TAKEN.because("the place is taken").at("/place");

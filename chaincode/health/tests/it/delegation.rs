@@ -341,3 +341,13 @@ fn the_inbox_skips_old_answered_referrals_and_no_offer() {
         assert_eq!(Vec::from_iter(page.items.iter().map(|it| it["grant"]["id"].clone())), expected);
     }
 }
+
+#[test]
+fn the_new_hospital_takes_over_a_referral() {
+    let mut town = Town::new();
+    people!(town: patient, doctor, other_doctor);
+    let given = forwardable(&mut town, &patient, &doctor, 1);
+    let body = referral(&town, &given, &other_doctor);
+    refer(&mut town, &doctor, &other_doctor, &body);
+    crate::governance::assert_taken_over(&mut town, &patient, &["referral"]);
+}

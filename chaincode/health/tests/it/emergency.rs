@@ -233,3 +233,10 @@ fn the_logs_of_patient_and_reviewer_show_the_verdict() {
         }
     }
 }
+
+#[test]
+fn the_new_hospital_takes_over_an_emergency() {
+    let mut ward = ward();
+    ward.break_glass(true);
+    crate::governance::assert_taken_over(&mut ward.town, &ward.patient, &["emergency"]);
+}

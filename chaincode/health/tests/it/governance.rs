@@ -138,7 +138,7 @@ fn a_patient_moves_with_records_grants_and_the_policies_of_their_keys() {
     let mut steps = 0;
     while !town.ok::<Move>(&admin_b, &move_on).is_done() {
         steps += 1;
-        assert!(steps < 20, "the move does not end");
+        assert!(steps < 60, "the move does not end");
     }
     town.refused(&admin_b, &move_on, "CR-CC-050");
     let orgs = ["HospitalAMSP", "HospitalBMSP", "InsurerMSP", "ResearchMSP"];
@@ -193,13 +193,65 @@ fn guardians_contacts_and_ended_access_move_to_the_new_hospital() {
         let _: Value = town.ok(&patient.identity, &["records:Transfer", "HospitalBMSP"]);
         let _: Value = town.ok(&admin_b, &["records:AcceptTransfer", &patient.id]);
         let move_on = ["records:MoveOn", &patient.id, limit];
-        assert!((0..30).any(|_| town.ok::<Move>(&admin_b, &move_on).is_done()));
+        assert!((0..60).any(|_| town.ok::<Move>(&admin_b, &move_on).is_done()));
         assert_eq!(tables_under(&town, &orgs[0]), Vec::<String>::new());
         let moved = tables_under(&town, &orgs[1]);
         for table in ["guardian", "ward", "contacts", "accessend"] {
             assert!(moved.iter().any(|it| it == table), "{table}");
         }
     }
+}
+
+/// Moves a patient to hospital B, which must then endorse all their rows in `tables`.
+pub(crate) fn assert_taken_over(town: &mut Town, patient: &Person, tables: &[&str]) {
+    let _: Value = town.ok(&patient.identity, &["records:Transfer", "HospitalBMSP"]);
+    take_over(town, patient);
+    assert_under_hospital_b(town, patient, tables);
+}
+
+fn take_over(town: &mut Town, patient: &Person) {
+    let admin = TestIdentity::new("HospitalBMSP", "hospital-admin");
+    let _: Value = town.ok(&admin, &["records:AcceptTransfer", &patient.id]);
+    assert!(
+        (0..99).any(|_| town.ok::<Move>(&admin, &["records:MoveOn", &patient.id, "1"]).is_done())
+    );
+}
+
+fn assert_under_hospital_b(town: &Town, patient: &Person, tables: &[&str]) {
+    let orgs = ["HospitalAMSP", "HospitalBMSP", "InsurerMSP", "ResearchMSP"];
+    let orgs = orgs.map(|msp| MspId::new(msp).unwrap());
+    let (policy, id) = (home_and_one_other(&orgs[1], &orgs), patient.id.as_str());
+    for table in tables {
+        let rows = Vec::from_iter(town.ledger.state().iter().filter(|((_, key), row)| {
+            key.starts_with(&format!("\0{table}\0"))
+                && (key.contains(id) || String::from_utf8_lossy(&row.value).contains(id))
+        }));
+        assert!(!rows.is_empty() && rows.iter().all(|(_, row)| row.policy == policy), "{table}");
+    }
+}
+
+#[test]
+fn the_new_hospital_takes_over_money_and_can_repeat_the_move() {
+    let mut bank = Bank::with(2_000);
+    let [running, closing] = [100, 200].map(|it| crate::visits::open(&mut bank, "uni", it, 0));
+    let last = crate::visits::state(&closing, 1, 60);
+    let last = bank.signed_final(&closing.id, &last).to_string();
+    let Bank { town, patient, doctor, .. } = &mut bank;
+    let hold = json!({"id": random_id(), "beneficiary": doctor.id, "currency": "CARE",
+                      "amount": "5", "until": town.ledger.now + YEAR});
+    let _: Value = town.ok(&patient.identity, &["token:Hold", &hold.to_string()]);
+    let _: Value =
+        town.ok(&patient.identity, &["channels:CloseUnilateral", closing.id.as_str(), "{}"]);
+    assert_taken_over(town, patient, &["acct", "hold"]);
+    let _: Value =
+        town.ok(&doctor.identity, &["channels:CloseUnilateral", running.id.as_str(), "{}"]);
+    assert_under_hospital_b(town, patient, &["acctin"]);
+    // This refund still goes under the former hospital.
+    let _: Value =
+        town.ok(&doctor.identity, &["channels:CloseCooperative", closing.id.as_str(), &last]);
+    take_over(town, patient);
+    assert_under_hospital_b(town, patient, &["acctin"]);
+    assert_conserved(&bank.town.ledger);
 }
 
 #[test]
@@ -236,7 +288,7 @@ fn a_hospital_that_never_finishes_a_move_does_not_keep_the_patient() {
     let _: Value = town.ok(&moved, &to_a);
     let _: Value = town.ok(&admin_a, &accept);
     town.refused(&admin_b, &move_on, "CR-CC-030");
-    assert!((0..10).any(|_| town.ok::<Move>(&admin_a, &move_on).is_done()));
+    assert!((0..60).any(|_| town.ok::<Move>(&admin_a, &move_on).is_done()));
     let mine: Page<Record> = town.ok(&patient.identity, &["records:ListMine", "", "9"]);
     assert_eq!(Vec::from_iter(mine.items.iter().map(|it| it.home.as_str())), ["HospitalAMSP"; 3]);
 }

@@ -466,3 +466,12 @@ fn events_of_a_study_do_not_say_who_takes_part() {
     let text = String::from_utf8(payload.to_vec()).unwrap();
     assert!(text.contains(&study) && !text.contains(&patient), "{text}");
 }
+
+#[test]
+fn the_new_hospital_takes_over_a_place_in_a_study() {
+    let mut lab = Lab::new();
+    let study = lab.approved(json!({}));
+    lab.joined(&study, 0);
+    let Bank { town, patient, .. } = &mut lab.bank;
+    crate::governance::assert_taken_over(town, patient, &["studyparty", "studyplace"]);
+}

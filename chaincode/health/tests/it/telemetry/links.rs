@@ -74,3 +74,9 @@ fn erasing_batches_needs_their_patient_and_an_ended_link() {
     town.refused(&other.identity, &["records:Add", &record.to_string()], "CR-CC-040");
     let _: Value = town.ok(&patient.identity, &erase);
 }
+
+#[test]
+fn the_new_hospital_takes_over_a_link() {
+    let Ward { mut town, patient, .. } = Ward::new();
+    crate::governance::assert_taken_over(&mut town, &patient, &["tllink"]);
+}
