@@ -5,9 +5,9 @@
 
 use std::ops::ControlFlow;
 
-use carecord_health::access;
 use carecord_health::ids::Id;
 use carecord_health::telemetry::vaults;
+use carecord_health::{access, home};
 use carecord_proto::carecord::vault::{
     Erasure, ErasuresHeader, ErasuresResponse, SignedReceipt, SignedRequest, receipt::What,
 };
@@ -34,8 +34,9 @@ impl Inner {
     /// Whether a content belongs to an erased record, or is an erased device batch.
     pub(crate) fn is_content_erased(&self, kept: &Kept) -> bool {
         let Kept { cid, channel, record, version, .. } = kept;
+        let main = self.state(home::parent(channel).unwrap_or(channel));
         self.is_erased(channel, record)
-            || vaults::is_erased(&self.state(channel), record, *version, cid)
+            || vaults::is_erased(&self.state(channel), &main, record, *version, cid)
     }
 
     /// Erases what is due of everything that this vault keeps; answers how many contents left it.

@@ -52,6 +52,7 @@ fn invoiced(play: &mut Play<'_>) -> Result<(), String> {
             json!({"hash": hash, "meterSeconds": 61, "extras": "0", "total": "120"})
         ]
     })?;
+    play.by("patient").call("channels:PayPart", |c| args![c.id("channel"), "60"])?;
     play.by("patient")
         .proof()
         .call("channels:PayInvoice", |c| args![c.id("channel"), c.id("invoice")])?;

@@ -59,6 +59,11 @@ pub(super) fn measure(play: &mut Play<'_>) -> Result<(), String> {
     alerts(play)?;
     play.by("practitioner").call("telemetry:EndRule", |c| args![c.id("rule")])?;
     play.by("patient").call("telemetry:UnlinkDevice", |c| args![c.id("link")])?;
+    play.by("patient")
+        .own()
+        .free(&["link"])
+        .idempotent()
+        .call("telemetry:EraseFormerBatches", |c| args![c.id("link")])?;
     play.by("patient").call("telemetry:EraseBatches", |c| args![c.id("link")])?;
     Ok(())
 }

@@ -28,6 +28,7 @@ const UNLOGGED: &[(&str, &str)] = &[
     ("identity", "RegisterPatient UpsertProfile RegisterKey RotateKey RevokeKey"),
     // Another function of the same procedure writes the entry. Of the last two, that depends on the patient's channel.
     ("moves", "Begin Interrupt Finish Freeze Prepare Import"),
+    ("telemetry", "EraseFormerBatches"),
     ("records", "MoveOn Derive"),
     ("identity", "ProveGuardianship ConfirmRecovery FinishRecovery"),
     // The rest let nobody read. A guardian who uses them goes through `identity:ActFor`, which logs.
@@ -47,7 +48,7 @@ const UNLOGGED: &[(&str, &str)] = &[
         "channels",
         "Open Accept Cancel TopUp Delegate Invoice PayInvoice CloseCooperative CloseUnilateral",
     ),
-    ("channels", "Expire Challenge Witness Finalize"),
+    ("channels", "Expire Challenge Witness Finalize PayPart"),
     ("claims", "RecordInstalment RefundInstalments SetPrices Unlink"),
     (
         "claims",

@@ -5,7 +5,12 @@ use carecord_chaincode::{Context, ContractError, codes, json_object};
 use super::{
     Beats, Channel, ChannelId, Invoice, Side, SignedState, Status, keys, ledger, machine::Clock,
 };
-use crate::{error, ids::Commitment, person, token::motion::network};
+use crate::{
+    error,
+    ids::Commitment,
+    person,
+    token::{Amount, motion::network},
+};
 
 json_object! {
     /// How one side closes alone.
@@ -42,6 +47,18 @@ pub(super) fn pay_invoice(
     }
     let payout = channel.pay()?;
     ledger::settle(context, &channel, payout)?;
+    Ok(channel)
+}
+
+/// `PayPart(channelId, amount)`.
+pub(super) fn pay_part(
+    context: &mut Context<'_>,
+    id: ChannelId,
+    amount: Amount,
+) -> Result<Channel, ContractError> {
+    let (mut channel, _) = ledger::own(context, &id, &[Side::Payer])?;
+    channel.pay_part(amount)?;
+    ledger::save(context, &channel)?;
     Ok(channel)
 }
 

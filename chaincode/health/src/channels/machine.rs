@@ -6,6 +6,8 @@
 //! | `proposed` | payer cancels | `cancelled` | back to the payer |
 //! | `open`, `invoiced`, `closing` | both close at a final state | `closed` | as that state says |
 //! | `open` | payee invoices | `invoiced` | - |
+//! | `invoiced` | payee lowers the invoice | `invoiced` | - |
+//! | `invoiced`, mode `uni` | payer pays a part | `invoiced` | the base gives it to the payee |
 //! | `invoiced` | payer pays | `closed` | price to the payee, the rest back |
 //! | `open`, `invoiced` | either closes alone | `closing` | - |
 //! | the same, mode `uni` | the payee closes alone | `closed` | as that state says |
@@ -149,12 +151,13 @@ impl Channel {
         Ok(())
     }
 
-    /// The payee says what the visit costs.
+    /// The payee says what the visit costs. A correction can only be lower, so a payer never pays more than they saw.
     pub fn issue(&mut self, invoice: Invoice) -> Result<(), ContractError> {
-        if self.invoice.is_some() {
-            return Err(error::TAKEN.because("the channel has an invoice already"));
+        if self.invoice.as_ref().is_some_and(|it| it.total <= invoice.total) {
+            let reason = "the channel has an invoice already, which only a lower one replaces";
+            return Err(error::TAKEN.because(reason));
         }
-        if self.status != Status::Open {
+        if !self.is_open() {
             return refuse("the channel is not open");
         }
         let sum = billed(invoice.meter_seconds, self.rate).and_then(|b| b.plus(invoice.extras));
@@ -181,6 +184,22 @@ impl Channel {
             return Err(codes::FAILED.because("an invoice above the deposit"));
         };
         Ok(self.settle(Status::Closed, Payout { payer, payee }))
+    }
+
+    /// Raises the payee's share of the base to `amount`. The channel stays open, because the payee may hold a better state.
+    pub(super) fn pay_part(&mut self, amount: Amount) -> Result<(), ContractError> {
+        let (Status::Invoiced, Mode::Uni, Some(invoice)) = (self.status, self.mode, &self.invoice)
+        else {
+            return refuse("only the unpaid invoice of a one-way channel can be paid in part");
+        };
+        if amount <= self.base.bal_payee {
+            return refuse("the payee already gets this amount");
+        }
+        let left = self.deposit_payer.minus(amount).filter(|_| amount < invoice.total);
+        let excessive = || codes::VALUE.because("a part is less than the invoice").at("/amount");
+        self.base.bal_payer = left.ok_or_else(excessive)?;
+        self.base.bal_payee = amount;
+        Ok(())
     }
 
     /// Both agree on how it ends.

@@ -107,12 +107,23 @@ fn invoicing(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Invoice",
-                "invoices the visit",
+                "invoices the visit, or replaces an unpaid invoice with a lower one",
                 &["channelId", "invoice"],
                 close::invoice,
             )
             .roles(PAYEES)
             .errors(&[PERSON, ABSENT, TAKEN, STATE, FUNDS, codes::VALUE])
+            .events(&[CHANNEL_CHANGED]),
+        )
+        .function(
+            Function::submit(
+                "PayPart",
+                "sets the part of the invoice that the payee gets if the payment channel closes without a signed state",
+                &["channelId", "amount"],
+                close::pay_part,
+            )
+            .roles(PAYERS)
+            .errors(&[PERSON, ABSENT, STATE, codes::VALUE])
             .events(&[CHANNEL_CHANGED]),
         )
         .function(

@@ -11,6 +11,7 @@ use crate::{
     model::Subject,
     page::{self, Page},
     person, policy,
+    state_keys::moved_key,
     store::MARK,
     telemetry::{
         events::{BATCHES_ERASED, DEVICE_LINKED, LinkChange},
@@ -105,6 +106,22 @@ pub(super) fn erase_batches(context: &mut Context<'_>, id: Id) -> Result<(), Con
     policy::protect(context, &patient.msp, &[mark])?;
     audit::step(context, Step::EraseBatches, &id, &patient.id)?;
     context.event(BATCHES_ERASED, &LinkChange { link: id, status: link.status })
+}
+
+/// `EraseFormerBatches(linkId)`: returns false, and changes nothing, if the caller has never moved.
+///
+/// A former home channel may no longer commit anything, so its vaults read this on the main channel. They check whose link it is.
+pub(super) fn erase_former_batches(
+    context: &mut Context<'_>,
+    id: Id,
+) -> Result<bool, ContractError> {
+    let patient = person::caller(context)?;
+    if context.bytes(&moved_key(&patient.id))?.is_none() {
+        return Ok(false);
+    }
+    context.put_bytes(&store::erased_after_move(&patient.id, &id), MARK)?;
+    context.event(BATCHES_ERASED, &LinkChange { link: id, status: LinkStatus::Ended })?;
+    Ok(true)
 }
 
 /// `ListLinks(after, limit)`: the calling patient's links, including those that have ended.

@@ -86,6 +86,17 @@ fn measuring(contract: Contract) -> Contract {
         )
         .function(
             Function::submit(
+                "EraseFormerBatches",
+                "erases a link's batches on the channels that the caller has left, and returns false if there are none. It shows the link's id to all members",
+                &["linkId"],
+                links::erase_former_batches,
+            )
+            .roles(PATIENT)
+            .errors(&[PERSON])
+            .events(&[BATCHES_ERASED]),
+        )
+        .function(
+            Function::submit(
                 "Anchor",
                 "adds a signed batch to the chain of a link",
                 &["batch"],

@@ -6,6 +6,7 @@
 //! | `tldevice` device | the id of its active link |
 //! | `tlof` patient, link | a mark |
 //! | `tlerased` link | a mark |
+//! | `tlerasedmoved` patient, link | on the main channel: a mark for the vaults of the patient's former channels |
 //! | `tltip` link | [`super::model::Tip`] |
 //! | `tlbatch` link, seq | [`super::model::Batch`] |
 //! | `tlrule` id | [`super::model::Rule`] |
@@ -38,6 +39,10 @@ pub(super) fn device(device: &Id) -> String {
 
 pub(super) fn of_patient(patient: &Id, link: &Id) -> String {
     build(OF_PATIENT, &[patient.as_str(), link.as_str()])
+}
+
+pub(super) fn erased_after_move(patient: &Id, link: &Id) -> String {
+    build("tlerasedmoved", &[patient.as_str(), link.as_str()])
 }
 
 pub(super) fn erased(link: &Id) -> String {

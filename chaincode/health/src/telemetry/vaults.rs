@@ -9,6 +9,7 @@ use super::{
 use crate::{
     committed::{Committed, read},
     ids::{ContentId, Id, MspId},
+    moves::vaults::is_away,
     state_keys::records,
     store::build,
 };
@@ -38,8 +39,19 @@ pub fn home(state: &dyn Committed, link: &Id) -> Option<MspId> {
 /// Whether a content is this batch of a link whose batches the patient has erased.
 ///
 /// A patient chooses the link's id, so a record can have it too, also one that this ledger does not have yet.
-pub fn is_erased(state: &dyn Committed, link: &Id, seq: u64, cid: &ContentId) -> bool {
-    state.value(&store::erased(link)).is_some()
-        && anchored(state, link, seq).as_ref() == Some(cid)
+pub fn is_erased(
+    state: &dyn Committed,
+    main: &dyn Committed,
+    link: &Id,
+    seq: u64,
+    cid: &ContentId,
+) -> bool {
+    let is_erased_elsewhere = |it: Link| {
+        main.value(&store::erased_after_move(&it.patient, link)).is_some()
+            && is_away(state, &it.patient)
+    };
+    anchored(state, link, seq).as_ref() == Some(cid)
+        && (state.value(&store::erased(link)).is_some()
+            || read::<Link>(state, &store::link(link)).is_ok_and(is_erased_elsewhere))
         && state.value(&records::record(link)).is_none()
 }

@@ -80,6 +80,42 @@ fn an_invoice_is_paid_out_of_the_deposit_and_the_rest_comes_back() {
 }
 
 #[test]
+fn an_excessive_invoice_is_lowered_or_paid_in_part() {
+    let hash = "1".repeat(64);
+    let [high, low] = [500, 100].map(|extras: u32| {
+        json!({"hash": hash, "meterSeconds": 600, "extras": extras.to_string(),
+               "total": (600 + extras).to_string()})
+        .to_string()
+    });
+    for is_accepted in [true, false] {
+        let mut bank = Bank::with(2_000);
+        let channel = open(&mut bank, "uni", 1_500, 0);
+        let (patient, doctor) = (bank.patient.identity.clone(), bank.doctor.identity.clone());
+        let (id, town) = (channel.id.as_str(), &mut bank.town);
+        town.refused(&patient, &["channels:PayPart", id, "600"], "CR-CC-050");
+        let _: Value = town.ok(&doctor, &["channels:Invoice", id, &high]);
+        let _: Value = town.ok(&doctor, &["channels:Invoice", id, &low]);
+        town.refused(&doctor, &["channels:Invoice", id, &high], "CR-CC-040");
+        town.refused(&patient, &["channels:PayPart", id, "700"], "CR-CC-010");
+        let _: Value = town.ok(&patient, &["channels:PayPart", id, "600"]);
+        town.refused(&patient, &["channels:PayPart", id, "599"], "CR-CC-050");
+        if is_accepted {
+            let _: Value = town.ok(&patient, &["channels:PayInvoice", id, &hash]);
+        } else {
+            town.ledger.now = channel.expires;
+            let expired: Channel = town.ok(&patient, &["channels:Expire", id]);
+            town.ledger.now = expired.closing.unwrap().dispute_until;
+            for _ in 0..channel.window_blocks {
+                let _: Value = town.ok(&patient, &["channels:Witness", id]);
+            }
+            let _: Value = town.ok(&patient, &["channels:Finalize", id]);
+        }
+        assert_eq!(purses(&mut bank), if is_accepted { (1_300, 2_700) } else { (1_400, 2_600) });
+        assert_no_residue(&bank);
+    }
+}
+
+#[test]
 fn a_one_way_channel_never_pays_less_than_what_both_signed_at_its_top_up() {
     let mut bank = Bank::with(2_000);
     let channel = open(&mut bank, "uni", 600, 0);

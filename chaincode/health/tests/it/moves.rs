@@ -15,6 +15,7 @@ use carecord_health::{
     home,
     ids::MspId,
     moves::{MOVE_SECONDS, PatientMove, PatientState, StateRow},
+    telemetry::vaults,
 };
 
 use crate::town::{
@@ -385,4 +386,26 @@ fn an_interrupted_move_can_be_approved_and_run_again() {
     world.copy(&moving, |_| ());
     world.move_to(A);
     assert!(world.opens(A));
+}
+
+#[test]
+fn former_batches_are_erased_only_by_their_patient_after_a_move() {
+    let (town, batch) = crate::telemetry::town_with_batch();
+    let mut world = World::of(town);
+    let erase = ["telemetry:EraseFormerBatches", batch.link.as_str()];
+    let is_erased = |town: &Town| {
+        let main = |key: &str| {
+            Some(town.ledger.state().get(&("health".to_owned(), key.to_owned()))?.value.to_vec())
+        };
+        vaults::is_erased(&main, &main, &batch.link, 1, &batch.cid)
+    };
+    assert_eq!(world.by_ann(MAIN, &erase), json!(false));
+    world.move_to(A);
+    let other = world.town.other_patient.clone();
+    let owner = std::mem::replace(&mut world.ann, other);
+    world.move_to(B);
+    assert_eq!(world.by_ann(MAIN, &erase), json!(true));
+    assert!(!is_erased(&world.town));
+    assert!(world.town.ok::<bool>(&owner.identity, &erase));
+    assert!(is_erased(&world.town));
 }

@@ -501,3 +501,13 @@ fn monitoring_moves_with_the_patient() {
     let Ward { town, patient, doctor, .. } = ward;
     crate::moves::assert_everything_moves(Town { patient, doctor, ..town });
 }
+
+/// A town whose patient has a link with one batch. Returns that batch too.
+pub(crate) fn town_with_batch() -> (Town, NewBatch) {
+    let mut ward = Ward::new();
+    let samples = ward.samples(1);
+    let made = ward.make(&samples);
+    ward.anchor(&made);
+    (ward.town.patient, ward.town.doctor) = (ward.patient, ward.doctor);
+    (ward.town, made.batch)
+}

@@ -160,7 +160,14 @@ async fn unlink(me: &Acting, of: Of) -> Outcome<()> {
 }
 
 async fn erase(me: &Acting, of: Of) -> Outcome<()> {
-    me.change(async |person| person.call(calls::telemetry::erase_batches(&of.link)).await).await?;
+    use calls::telemetry::{erase_batches, erase_former_batches};
+    // The main channel learns of the link only if its patient has moved, and may erase it.
+    if me.ask(async |person| person.preview(erase_former_batches(&of.link)).await).await? {
+        me.ask(async |person| person.preview(erase_batches(&of.link)).await).await?;
+        me.change(async |person| person.call(erase_former_batches(&of.link)).await).await?;
+    }
+    // This comes last, because it cannot be repeated.
+    me.change(async |person| person.call(erase_batches(&of.link)).await).await?;
     me.show("erased", &of.link);
     Ok(())
 }

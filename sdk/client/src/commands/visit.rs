@@ -62,7 +62,7 @@ enum Command {
     NoShow(By<Thing>),
     /// End a visit.
     Stop(By<Thing>),
-    /// Invoice a visit: each started minute, plus extras (practitioner).
+    /// Invoice a visit: each started minute, plus extras. Repeat it to lower an unpaid invoice (practitioner).
     Invoice(By<paying::Extras>),
     /// Pay a visit's invoice, if it charges no more than the time and the stated extras (patient). The rest of the
     /// deposit is returned.

@@ -12,6 +12,7 @@ const STAYING: &[&str] = &[
     "audit emuse home homes homeof homenotice consenthashes withdrawalrequest office officerequest",
     "feed",
     "move moved moveended moveapproval movefrom moveproof movemark movemarks imported aftermove",
+    "tlerasedmoved",
     // Circles.
     "accessendseen homeend homelink homedenials guardiancopy mainepoch",
     // Money, governance and storage.

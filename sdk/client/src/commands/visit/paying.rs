@@ -6,7 +6,7 @@ use carecord_health::channels::{Channel, Close, Invoice, Mode, Status};
 use carecord_health::ids::Commitment;
 use carecord_health::token::Amount;
 use carecord_proto::hash::sha256;
-use carecord_sdk::health::{Person, random_id};
+use carecord_sdk::health::{Person, calls, random_id};
 use clap::Args;
 use serde_json::json;
 
@@ -88,8 +88,9 @@ pub(super) async fn pay(me: &Acting, step: Extras) -> Outcome<()> {
     if invoice.total > agreed {
         let cause =
             format!("the invoice asks for {}, but time and extras cost {agreed}", invoice.total);
-        return Err(Failure::new(Code::Argument, cause)
-            .hint("give the extra charges that you agreed to with `--extras`"));
+        return Err(Failure::new(Code::Argument, cause).hint(
+            "give the extra charges that you agreed to with `--extras`, or ask for a lower invoice",
+        ));
     }
     let pay = async |person: &Person| person.pay_invoice(&channel.id, &invoice.hash).await;
     let paid = me.change(pay).await?;
@@ -121,6 +122,9 @@ pub(super) async fn refund(me: &Acting, thing: Thing) -> Outcome<()> {
             channel = me.change(async |person| person.refund_deposit(&channel.id).await).await?;
         }
         None => {
+            if owed {
+                pay_recorded_time(me, &visit, &channel).await?;
+            }
             let close = Close { state: None, pending: None };
             let end = async |it: &Person| match owed {
                 true => it.expire_channel(&channel.id).await,
@@ -146,6 +150,17 @@ pub(super) async fn refund(me: &Acting, thing: Thing) -> Outcome<()> {
     if let Some(closing) = channel.closing.filter(|_| channel.paid_payer.is_none()) {
         let until = moment(closing.dispute_until);
         me.note(&format!("until {until} the practitioner can object; run this again then"));
+    }
+    Ok(())
+}
+
+/// A patient who rejects an excessive invoice still owes the fee for the recorded time.
+async fn pay_recorded_time(me: &Acting, visit: &Match, channel: &Channel) -> Outcome<()> {
+    let fee = price(visit, channel, Amount::ZERO)?;
+    if channel.invoice.is_some() && channel.mode == Mode::Uni && channel.base.bal_payee < fee {
+        me.change(async |person| person.call(calls::channels::pay_part(&channel.id, &fee)).await)
+            .await?;
+        me.note(&format!("the practitioner gets {fee}, the fee for the recorded time"));
     }
     Ok(())
 }

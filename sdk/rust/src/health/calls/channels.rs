@@ -53,6 +53,14 @@ pub fn invoice(channel_id: &model::channels::ChannelId, invoice: &model::channel
     Call::submit("channels:Invoice", vec![encode(channel_id), encode(invoice)])
 }
 
+/// Sets the part of the invoice that the payee gets if the payment channel closes without a signed state.
+///
+/// Roles: `patient`, `insurer`.
+/// The call submits `channels:PayPart`.
+pub fn pay_part(channel_id: &model::channels::ChannelId, amount: &model::token::Amount) -> Call<model::channels::Channel> {
+    Call::submit("channels:PayPart", vec![encode(channel_id), encode(amount)])
+}
+
 /// Pays the invoice from the deposit and closes the payment channel.
 ///
 /// Roles: `patient`, `insurer`.

@@ -37,6 +37,14 @@ pub fn erase_batches(link_id: &model::ids::Id) -> Call<()> {
     Call::submit("telemetry:EraseBatches", vec![encode(link_id)])
 }
 
+/// Erases a link's batches on the channels that the caller has left, and returns whether there are such channels.
+///
+/// Roles: `patient`.
+/// The call submits `telemetry:EraseFormerBatches`.
+pub fn erase_former_batches(link_id: &model::ids::Id) -> Call<bool> {
+    Call::submit("telemetry:EraseFormerBatches", vec![encode(link_id)])
+}
+
 /// Adds a signed batch to the chain of a link.
 ///
 /// Roles: `device`.
