@@ -14,7 +14,7 @@ mod rows;
 
 use carecord_chaincode::{Context, ContractError, json_object};
 
-use self::rows::MOVED;
+use self::rows::{FIRST_STAYING, LOG, MOVED};
 use crate::{
     audit::{self, Act, Step},
     common_events::{PATIENT_MOVED, SubjectChange},
@@ -23,6 +23,7 @@ use crate::{
     homes::placement,
     ids::{Id, MspId},
     model::{Org, Subject},
+    moves::PatientMove,
     page, person, policy,
     state_keys::{self, records as keys},
     vocabulary::{OrgKind, Role},
@@ -98,9 +99,16 @@ fn take_suspended(context: &mut Context<'_>, patient: &Id) -> Result<Option<Move
 }
 
 /// `AcceptTransfer(patientId)`. After a finished move it only restarts `MoveOn`, for rows that an earlier release left behind.
+///
+/// For a patient who came to the caller's home channel from another hospital, `MoveOn` takes what stays on the main channel.
 pub(super) fn accept(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let org = person::admin_org_of(context, OrgKind::Hospital)?.msp;
     let key = keys::moving(&id);
+    let to_home: Option<PatientMove> = context.peek(&state_keys::moved_key(&id))?;
+    if to_home.is_some_and(|it| it.to == org && it.from != org) {
+        let (accepted, after) = (Some(context.now()), format!("{FIRST_STAYING}/"));
+        return context.put(&key, &Move { to: org, accepted, stage: stages() - 1, after });
+    }
     let way: Option<Move> = context.get(&key)?;
     let way = way.filter(|way| way.to == org && !way.is_under_way());
     let patient = person::patient(context, &id)?;
@@ -165,6 +173,9 @@ fn take_page(
     let (current, mut after) =
         way.after.split_once('/').unwrap_or_else(|| (tables[0], way.after.as_str()));
     for table in tables.iter().copied().skip_while(|it| *it != current) {
+        if table == LOG && placement::home_of(context, &patient.id)?.is_some() {
+            continue;
+        }
         if limit == 0 {
             return Ok(format!("{table}/"));
         }

@@ -209,7 +209,7 @@ pub(crate) fn assert_taken_over(town: &mut Town, patient: &Person, tables: &[&st
     assert_under_hospital_b(town, patient, tables);
 }
 
-fn take_over(town: &mut Town, patient: &Person) {
+pub(crate) fn take_over(town: &mut Town, patient: &Person) {
     let admin = TestIdentity::new("HospitalBMSP", "hospital-admin");
     let _: Value = town.ok(&admin, &["records:AcceptTransfer", &patient.id]);
     assert!(
@@ -217,7 +217,7 @@ fn take_over(town: &mut Town, patient: &Person) {
     );
 }
 
-fn assert_under_hospital_b(town: &Town, patient: &Person, tables: &[&str]) {
+pub(crate) fn assert_under_hospital_b(town: &Town, patient: &Person, tables: &[&str]) {
     let orgs = ["HospitalAMSP", "HospitalBMSP", "InsurerMSP", "ResearchMSP"];
     let orgs = orgs.map(|msp| MspId::new(msp).unwrap());
     let (policy, id) = (home_and_one_other(&orgs[1], &orgs), patient.id.as_str());

@@ -18,6 +18,8 @@ use carecord_health::{
     telemetry::vaults,
 };
 
+use crate::governance::{assert_under_hospital_b, take_over};
+use crate::money::Bank;
 use crate::town::{
     PUBLISHED, Person, Town, add_record, appoint, assert_valid, grant_to, new_record, open, opens,
     random_id,
@@ -175,6 +177,20 @@ fn care_follows_the_patient_there_and_back() {
         let list = if from == MAIN { "main:consent:ListForMe" } else { "consent:ListForMe" };
         assert_eq!(world.town.ok::<Value>(&doctor.identity, &[list, "", "10"])["items"], json!([]));
     }
+}
+
+#[test]
+fn the_new_hospital_takes_over_money_that_stays_on_the_main_channel() {
+    let Bank { mut town, patient, .. } = Bank::with(2_000);
+    town.patient = patient.clone();
+    let mut world = World::of(town);
+    world.move_to(B);
+    world.on(MAIN).refused(&admin(A), &["records:AcceptTransfer", &patient.id], "CR-CC-030");
+    for _ in 0..2 {
+        take_over(&mut world.town, &patient);
+        assert_under_hospital_b(&world.town, &patient, &["acctin"]);
+    }
+    assert!(world.opens(B));
 }
 
 #[test]

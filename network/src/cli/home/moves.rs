@@ -1,7 +1,8 @@
 //! `carecord home move` and the commands around it.
 
+use carecord_health::error::{ABSENT, STATE};
 use carecord_health::ids::{Id, MspId};
-use carecord_sdk::health::{Call, Person, calls};
+use carecord_sdk::health::{Call, Person, accept_transfer, calls};
 use clap::{Args, Subcommand};
 use serde_json::json;
 
@@ -91,6 +92,16 @@ impl Moves {
         let (names, mut results) = (session.names(), Vec::new());
         for id in ids {
             let result = Box::pin(self.apply(session, &person, &id)).await;
+            if result.is_ok()
+                && matches!(self, Self::Move { .. })
+                && let Err(failure) = Box::pin(take_over_the_rest(&person, &id)).await
+            {
+                output.note(&format!(
+                    "{}: payments and studies may still need the former hospital's endorsement ({}). If it is still a member, run this command again for this patient",
+                    names.of(&id),
+                    failure.cause()
+                ));
+            }
             results.push((id, result));
         }
         report(&names, results, output)
@@ -134,6 +145,15 @@ impl Selection {
         let (from, to) = (msp_id(session, hospital)?, msp_id(session, &self.to)?);
         let pages = person.all_pages(|after, _| calls::moves::patients(&from, &to, after));
         pages.await.map_err(|it| from_sdk(&it))
+    }
+}
+
+/// Puts what stays on the main channel under the new hospital's endorsement.
+async fn take_over_the_rest(registrar: &Person, patient: &Id) -> Outcome<()> {
+    match retry(|| accept_transfer(registrar.contract(), patient)).await {
+        // The patient has not changed hospital.
+        Err(error) if error.is_refused(ABSENT.id) || error.is_refused(STATE.id) => Ok(()),
+        result => result.map_err(|it| from_sdk(&it)),
     }
 }
 

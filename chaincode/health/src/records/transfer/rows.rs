@@ -16,6 +16,10 @@ use crate::{
     token::{Account, Entry, account::Row},
 };
 
+/// This table and those after it stay on the main channel when a patient moves to a home channel, except for [`LOG`].
+pub(super) const FIRST_STAYING: &str = "apmine";
+pub(super) const LOG: &str = "trail";
+
 /// The tables of each stage. Clients rely on the number of stages.
 pub(super) const MOVED: [&[&str]; 3] = [
     &["owned"],
@@ -38,7 +42,7 @@ pub(super) const MOVED: [&[&str]; 3] = [
         "accountlinks",
         "refiled",
         "tlof",
-        "apmine",
+        FIRST_STAYING,
         "apagenda",
         "apdeposit",
         "studyof",
@@ -52,7 +56,7 @@ pub(super) const MOVED: [&[&str]; 3] = [
         "acctin",
         "acct",
         "acctlog",
-        "trail",
+        LOG,
     ],
 ];
 
@@ -66,7 +70,7 @@ const FUNDED: [(&str, &str); 2] = [("hold", "/owner"), ("stquota", "/owner")];
 pub(super) fn prefix(table: &str, patient: &Id) -> Vec<String> {
     match table {
         "acct" | "acctin" | "acctlog" => vec![Account::Person(patient.clone()).text()],
-        "payplanof" | "trail" => vec!["p".to_owned(), patient.to_string()],
+        "payplanof" | LOG => vec!["p".to_owned(), patient.to_string()],
         _ => vec![patient.to_string()],
     }
 }
@@ -121,7 +125,7 @@ pub(super) fn take(
             let Some(id) = escrow else { return Ok(()) };
             owned(context, patient, &FUNDED, &id)?
         }
-        ("trail", [.., id]) => owned(context, patient, &LOGGED, id)?,
+        (LOG, [.., id]) => owned(context, patient, &LOGGED, id)?,
         _ => vec![row],
     };
     let mut stored = Vec::new();
