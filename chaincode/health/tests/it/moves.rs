@@ -181,8 +181,8 @@ fn care_follows_the_patient_there_and_back() {
 
 #[test]
 fn the_new_hospital_takes_over_money_that_stays_on_the_main_channel() {
-    let Bank { mut town, patient, .. } = Bank::with(2_000);
-    town.patient = patient.clone();
+    let Bank { mut town, patient, doctor, .. } = Bank::with(2_000);
+    (town.patient, town.doctor) = (patient.clone(), doctor);
     let mut world = World::of(town);
     world.move_to(B);
     world.on(MAIN).refused(&admin(A), &["records:AcceptTransfer", &patient.id], "CR-CC-030");
