@@ -20,6 +20,8 @@ const KEYS_MAX: u64 = 100_000_000;
 /// As many as the client can hold the keys of.
 const PATIENTS_MAX: u64 = 100_000;
 const CALLS_MAX: u64 = 100_000_000;
+/// The fields of a report that need access to the nodes' machine.
+const NODE_COSTS: [&str; 4] = ["cpu_ms_per_tx", "disk_bytes_per_tx", "fsyncs", "share_of_limit"];
 
 #[derive(Serialize)]
 struct HealthResult<'a> {
@@ -126,7 +128,7 @@ impl Bench {
         if env!("CARECORD_PROFILE") == "debug" {
             output.warning("warning: this is not an optimised build, and runs several times slower; measure with the program of `make release`");
         }
-        let (report, has_costs) = match self {
+        match self {
             Self::Submit {
                 load,
                 clients,
@@ -144,7 +146,7 @@ impl Bench {
                 let run = async |target: &Target<'_>, plan: &Plan| {
                     Ok(bench::write(target, plan, &writes).await)
                 };
-                clients.measure(&load, chaincode.as_deref(), run).await?
+                clients.measure(&load, chaincode.as_deref(), output, run).await
             }
             Self::Evaluate {
                 load,
@@ -164,7 +166,7 @@ impl Bench {
                     Some(calls) => bench::read_written(target, plan, keys, calls, output).await,
                     None => bench::read_built_in(target, plan, keys, output).await,
                 };
-                clients.measure(&load, chaincode.as_deref(), run).await?
+                clients.measure(&load, chaincode.as_deref(), output, run).await
             }
             Self::Health { load, patients, calls } => {
                 let session = load.chain.open()?;
@@ -176,16 +178,33 @@ impl Bench {
                 output.result(&HealthResult { report: &report, homes: homes.as_ref() }, || {
                     format!("{}\n{}", people(&report.load, true), town(&report))
                 });
-                return answered(&report.load);
+                answered(&report.load, output)
             }
-        };
-        output.result(&report, || people(&report, has_costs));
-        answered(&report)
+        }
     }
 }
 
-fn answered(report: &Report) -> Outcome<()> {
+fn print(report: &Report, has_costs: bool, output: Output) {
+    if has_costs {
+        output.result(report, || people(report, true));
+        return;
+    }
+    let mut value = serde_json::json!(report);
+    if let Some(fields) = value.as_object_mut() {
+        fields.retain(|name, _| !NODE_COSTS.contains(&name.as_str()));
+    }
+    output.result(&value, || people(report, false));
+}
+
+/// Fails if no call succeeded, and warns if only some did.
+fn answered(report: &Report, output: Output) -> Outcome<()> {
     if report.committed > 0 {
+        if report.errors > 0 {
+            output.warning(&format!(
+                "warning: {} of the calls failed, so the figures of this run are not valid",
+                report.errors
+            ));
+        }
         return Ok(());
     }
     let kind = report.error_kinds.keys().next().map_or("no call was made", String::as_str);
@@ -235,7 +254,7 @@ fn people(report: &Report, has_costs: bool) -> String {
         [
             "share of limit".to_owned(),
             format!(
-                "{:.2} (verify {:.1} µs, {} cores)",
+                "{:.2} of the write rate that a model allows on this CPU (verify {:.1} µs, {} cores)",
                 report.share_of_limit, report.verify_us, report.cores
             ),
         ],

@@ -14,7 +14,7 @@ use crate::output::Output;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Cert {
-    /// List all certificates in a directory by expiry date, and fail if one expires too soon.
+    /// List the certificates in a directory that expire soon, and fail if there are any. JSON output also lists the others.
     Check(check::Check),
     /// Show the contents of a certificate file.
     Show(show::Show),

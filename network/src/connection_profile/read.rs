@@ -25,15 +25,16 @@ pub(crate) fn gateway_peer(file: &Path, name: Option<&str>) -> Outcome<GatewayPe
     let text = |value: &Value, what: &str| {
         value.as_str().map(str::to_owned).ok_or_else(|| unusable(file, &format!("has no {what}")))
     };
-    let own = text(&profile["client"]["organization"], "client.organization")?;
-    let organisation = &profile["organizations"][&own];
+    let (own, organisation) = own_organisation(&profile).ok_or_else(|| {
+        unusable(file, "has no client.organization that names one of its organizations")
+    })?;
     let name = match name {
         Some(name) => name.to_owned(),
         None => text(&organisation["peers"][0], &format!("peer of {own}"))?,
     };
     let peer = &profile["peers"][&name];
     let url = text(&peer["url"], &format!("URL for the peer {name}"))?;
-    let option = |key: &str| peer["grpcOptions"][key].as_str().map(str::to_owned);
+    let option = |key: &str| peer["grpcOptions"][key].as_str().map(without_port);
     let uses_tls = !url.starts_with("grpc://");
     Ok(GatewayPeer {
         msp_id: text(&organisation["mspid"], &format!("mspid for {own}"))?,
@@ -43,14 +44,36 @@ pub(crate) fn gateway_peer(file: &Path, name: Option<&str>) -> Outcome<GatewayPe
     })
 }
 
-/// A relative path starts at the profile's directory.
+/// The organisation that `client.organization` names, ignoring case if none matches exactly. Without that field, the only one.
+fn own_organisation(profile: &Value) -> Option<(&String, &Value)> {
+    let all = profile["organizations"].as_object()?;
+    let named = profile["client"]["organization"].as_str();
+    let exact = named.and_then(|name| all.get_key_value(name));
+    let mut similar =
+        all.iter().filter(|(key, _)| named.is_none_or(|it| it.eq_ignore_ascii_case(key)));
+    exact.or_else(|| similar.next().filter(|_| similar.next().is_none()))
+}
+
+fn without_port(name: &str) -> String {
+    let host = match name.rsplit_once(':') {
+        Some((host, _)) if host.ends_with(']') || !host.contains(':') => host,
+        _ => name,
+    };
+    host.trim_matches(['[', ']']).to_owned()
+}
+
+/// A relative path starts at the profile's directory, or at the working directory if the file is only there.
 fn tls_roots(file: &Path, entry: &Value) -> Outcome<Vec<String>> {
     match (&entry["pem"], entry["path"].as_str()) {
         (Value::String(pem), _) => Ok(vec![pem.clone()]),
         (Value::Array(all), _) => {
             Ok(all.iter().filter_map(Value::as_str).map(str::to_owned).collect())
         }
-        (_, Some(path)) => Ok(vec![read_text(&file.with_file_name(path))?]),
+        (_, Some(path)) => {
+            let beside = file.with_file_name(path);
+            let found = [beside.as_path(), Path::new(path)].into_iter().find(|it| it.exists());
+            Ok(vec![read_text(found.unwrap_or(beside.as_path()))?])
+        }
         _ => Err(unusable(file, "has no tlsCACerts for the peer")),
     }
 }
@@ -66,6 +89,36 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+
+    #[test]
+    fn the_organisation_is_found_unless_it_is_ambiguous() {
+        let own = |named: Option<&str>, all: &Value| {
+            let profile = json!({"client": {"organization": named}, "organizations": all});
+            own_organisation(&profile).map(|(name, _)| name.clone())
+        };
+        let (one, two) = (json!({"Org1": {}}), json!({"Org1": {}, "ORG1": {}}));
+        for (named, all) in [(None, &one), (Some("org1"), &one), (Some("Org1"), &two)] {
+            assert_eq!(own(named, all).as_deref(), Some("Org1"));
+        }
+        for (named, all) in [(None, &two), (Some("org1"), &two), (Some("Org2"), &one)] {
+            assert_eq!(own(named, all), None);
+        }
+    }
+
+    #[test]
+    fn a_server_name_loses_its_port() {
+        assert_eq!(["peer", "peer:7051"].map(without_port), ["peer"; 2]);
+        assert_eq!(["::1", "[::1]", "[::1]:7051"].map(without_port), ["::1"; 3]);
+    }
+
+    #[test]
+    fn roots_are_read_beside_the_profile_and_then_from_the_working_directory() {
+        let dir = tempfile::tempdir().unwrap();
+        let roots = || tls_roots(&dir.path().join("profile.json"), &json!({"path": "Cargo.toml"}));
+        assert_eq!(roots().unwrap(), [std::fs::read_to_string("Cargo.toml").unwrap()]);
+        std::fs::write(dir.path().join("Cargo.toml"), "root").unwrap();
+        assert_eq!(roots().unwrap(), ["root"]);
+    }
 
     #[test]
     fn each_form_of_a_peer_is_read_and_an_incomplete_one_is_refused() {

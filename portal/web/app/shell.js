@@ -46,11 +46,11 @@ function menu(me, here) {
   );
 }
 
-export function showConnection() {
-  filled(
-    offline,
-    !navigator.onLine && t("You are offline. Anything in progress continues if the connection returns soon."),
-  );
+export async function showConnection() {
+  // A browser without a network still reaches a portal on its own machine.
+  const isReached = navigator.onLine || (await fetch("/api/network", { cache: "no-store" }).catch(() => false));
+  const isOffline = !isReached && !navigator.onLine;
+  filled(offline, isOffline && t("You are offline. Anything in progress continues if the connection returns soon."));
 }
 
 /** @param {string[]} languages */

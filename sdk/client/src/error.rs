@@ -33,7 +33,7 @@ pub enum Exit {
     NotFound = 3,
     /// The caller may not do this.
     Denied = 4,
-    /// Somebody else changed the same data at the same time; trying again may work.
+    /// A concurrent change, where trying again may work, or an unmet precondition.
     Conflict = 5,
     /// A node did not answer.
     Unreachable = 6,

@@ -8,12 +8,15 @@ use carecord_msp::keystore::load_signing_identity;
 use carecord_sdk::Gateway;
 use clap::Args;
 
-use super::Load;
+use super::{Load, answered, print};
 use crate::bench::{Plan, Report, Target};
-use crate::connection_profile::read::gateway_peer;
+use crate::connection_profile::read::{GatewayPeer, gateway_peer};
 use crate::error::Outcome;
+use crate::output::Output;
 use crate::session::unusable;
 use crate::state::read_text;
+
+const PLAINTEXT: &str = "the profile's grpc:// URL turns TLS off. If the peer uses TLS, write grpcs:// and give tlsCACerts. `carecord explain CR-CLI-006` lists other causes";
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Clients {
@@ -32,19 +35,23 @@ pub(in crate::cli) struct Clients {
 }
 
 impl Clients {
-    /// Connects, and runs a measurement. Returns its report, and whether that includes the nodes' costs.
+    /// Connects, runs a measurement and prints its report.
     pub(super) async fn measure(
         &self,
         load: &Load,
         chaincode: Option<&str>,
+        output: Output,
         run: impl AsyncFnOnce(&Target<'_>, &Plan) -> Outcome<Report>,
-    ) -> Outcome<(Report, bool)> {
+    ) -> Outcome<()> {
         let (session, plan);
+        let mut is_plaintext = false;
         let mut target = if let (Some(profile), Some(msp), Some(channel)) =
             (&self.profile, &self.msp, &load.chain.channel)
         {
             plan = load.plan(channel)?;
-            Target::gateway(self.gateway(profile, msp, plan.node.as_deref())?, &plan)
+            let peer = gateway_peer(profile, plan.node.as_deref())?;
+            is_plaintext = peer.tls_roots.is_none();
+            Target::gateway(self.gateway(profile, msp, peer)?, &plan)
         } else {
             session = load.chain.open()?;
             plan =
@@ -54,11 +61,14 @@ impl Clients {
         if let Some(name) = chaincode {
             target.use_chaincode(name);
         }
-        Ok((Box::pin(run(&target, &plan)).await?, self.profile.is_none()))
+        let outcome = Box::pin(run(&target, &plan)).await.and_then(|report| {
+            print(&report, self.profile.is_none(), output);
+            answered(&report, output)
+        });
+        outcome.map_err(|failure| if is_plaintext { failure.hint(PLAINTEXT) } else { failure })
     }
 
-    fn gateway(&self, profile: &Path, msp: &Path, node: Option<&str>) -> Outcome<Gateway> {
-        let peer = gateway_peer(profile, node)?;
+    fn gateway(&self, profile: &Path, msp: &Path, peer: GatewayPeer) -> Outcome<Gateway> {
         let signer = load_signing_identity(msp, &peer.msp_id).map_err(|it| unusable(msp, it))?;
         let identity = self.client_tls.as_deref().map(tls_identity).transpose()?;
         let tls = peer.tls_roots.map(|roots| ClientTls::new(&roots, identity)).transpose();

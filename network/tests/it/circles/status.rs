@@ -90,7 +90,7 @@ fn a_guardian_ends_a_grant_in_a_circle_and_the_hospital_withdraws_a_misfiled_rec
     network.write("letter", &"about somebody else");
     for line in [
         "identity register parent --organisation HospitalA --role patient",
-        "guardian propose alice --by parent --basis court --evidence letter --days 300 --as registrar-a",
+        "guardian propose alice --by parent --basis court --evidence letter --days 30 --as registrar-a",
         "guardian approve alice --by parent --as registrar-b",
         "guardian accept alice --as parent",
         "guardian revoke alice --from insurer-clerk --as parent",

@@ -124,6 +124,8 @@ impl Audit {
 struct Log {
     entries: Vec<(Entry, Rc<str>)>,
     lacks_circle: bool,
+    /// What an auditor's authorisation does not cover.
+    notice: Option<String>,
     /// Fails if a home channel did not answer.
     complete: Outcome<()>,
 }
@@ -147,10 +149,11 @@ impl Trail {
         if let Some(ward) = &self.ward {
             return self.of_ward(session, &Wallet::id_of(session, ward)?).await;
         }
-        let role = self.caller.user(session)?.role.as_deref();
+        let user = self.caller.user(session)?;
+        let role = user.role.as_deref();
         let (places, mandate, lacks_circle) = match role {
             Some(AUDITOR) if !self.own => {
-                self.under_mandate(session).await.map(|(places, id)| (places, Some(id), false))?
+                self.under_mandate(session).await.map(|(places, it)| (places, Some(it), false))?
             }
             _ => self
                 .caller
@@ -167,7 +170,7 @@ impl Trail {
                 (Some(mandate), _) => {
                     person
                         .all_pages(|after, limit| {
-                            calls::audit::list_for_auditor(mandate, &from(after), limit)
+                            calls::audit::list_for_auditor(&mandate.id, &from(after), limit)
                         })
                         .await
                 }
@@ -188,7 +191,8 @@ impl Trail {
             entries.extend(found.map(|entry| (entry, Rc::clone(&channel))));
         }
         entries.sort_by_key(|(entry, _)| entry.at);
-        Ok(Log { entries, lacks_circle, complete })
+        let notice = mandate.map(|it| omissions(&user.organisation, it.since, self.since()));
+        Ok(Log { entries, lacks_circle, notice, complete })
     }
 
     async fn of_ward(&self, session: &Session, ward: &Id) -> Outcome<Log> {
@@ -202,11 +206,11 @@ impl Trail {
             .filter(|it| it.at >= self.since())
             .map(|it| (it, Rc::clone(&channel)))
             .collect();
-        Ok(Log { entries, lacks_circle: false, complete: Ok(()) })
+        Ok(Log { entries, lacks_circle: false, notice: None, complete: Ok(()) })
     }
 
     /// An auditor on the channel and in every circle of their organisation, and the mandate that counts in all of them.
-    async fn under_mandate(&self, session: &Session) -> Outcome<(Vec<(String, Person)>, Id)> {
+    async fn under_mandate(&self, session: &Session) -> Outcome<(Vec<(String, Person)>, Mandate)> {
         let (user, channel) = (self.caller.user(session)?, self.caller.chain.channel(session)?);
         let person = self.caller.person(session).await?;
         let (mandates, complete) = across(&person, async |it| it.my_mandates().await).await?;
@@ -228,13 +232,13 @@ impl Trail {
                 places[0].1 = person;
             } else if person.channel_name() != carecord_health::home::name(channel, &user.msp_id) {
                 // In a circle, only the hospital's peers can read an authorisation on its home channel.
-                return Ok((places, mandate.id));
+                return Ok((places, mandate));
             }
         }
         for circle in session.ready_circles(channel, &user.organisation) {
             places.push((circle.name.clone(), session.person(user, &circle.name)?));
         }
-        Ok((places, mandate.id))
+        Ok((places, mandate))
     }
 
     fn no_mandate(&self) -> Failure {
@@ -243,18 +247,21 @@ impl Trail {
         let cause = format!("{auditor} has no audit authorisation (mandate){with_id} in force");
         Failure::missing(Missing::AuditAuthorisation, cause).hint(NO_MANDATE)
     }
+}
 
-    /// Tells an auditor what the answer cannot include.
-    fn notice(&self, session: &Session) -> Outcome<Option<String>> {
-        let user = self.caller.user(session)?;
-        Ok((user.role.as_deref() == Some(AUDITOR) && !self.own).then(|| {
-            format!(
-                "this includes the claims circles of {0}. Entries in circles without {0} are not included: an auditor of one of their members can read them. \
-                 A patient's authorisation on another hospital's home channel covers no circle",
-                user.organisation
-            )
-        }))
+/// Tells an auditor of `organisation`, who asked for the entries since `wanted`, what the answer cannot include.
+fn omissions(organisation: &str, allowed: i64, wanted: i64) -> String {
+    let circles = format!(
+        "this includes the claims circles of {organisation}. Entries in circles without {organisation} are not included: an auditor of one of their members can read them. \
+         A patient's authorisation on another hospital's home channel covers no circle"
+    );
+    if allowed <= wanted {
+        return circles;
     }
+    format!(
+        "{circles}. Entries before {} are not included: they need an authorisation given with `carecord audit allow --back DAYS`",
+        moment(allowed)
+    )
 }
 
 async fn list(trail: &Trail, output: Output) -> Outcome<()> {
@@ -262,10 +269,10 @@ async fn list(trail: &Trail, output: Output) -> Outcome<()> {
     if trail.caller.user(&session)?.role.as_deref() == Some(AUDITOR) {
         warn_of_pending(&trail.caller.person(&session).await?, output).await;
     }
-    let Log { entries, lacks_circle, complete } = trail.read(&session, Some(output)).await?;
+    let Log { entries, lacks_circle, notice, complete } =
+        trail.read(&session, Some(output)).await?;
     let is_incomplete = lacks_circle || complete.is_err();
     let entries = Vec::from_iter(entries.into_iter().map(|(entry, _)| entry));
-    let notice = trail.notice(&session)?;
     output.result(
         &json!({"schema": "carecord.audit/v1", "entries": entries, "actions": Vec::from_iter(entries.iter().map(act)), "notice": notice, "incomplete": is_incomplete}),
         || {
@@ -332,9 +339,11 @@ fn decision(entry: &Entry) -> &'static str {
 
 async fn export(trail: &Trail, output: Output) -> Outcome<()> {
     let session = trail.caller.open()?;
-    let entry = Resources(&trail.everywhere(&session).await?);
+    let Log { entries, notice, complete, .. } = trail.read(&session, None).await?;
+    complete?;
+    let entry = Resources(&entries);
     let bundle = Collection { resource_type: "Bundle", r#type: "collection", entry };
-    trail.notice(&session)?.iter().for_each(|notice| output.note(notice));
+    notice.iter().for_each(|notice| output.note(notice));
     output.document(&bundle)
 }
 
@@ -362,5 +371,17 @@ pub(super) fn word(value: &impl Serialize) -> String {
     match serde_json::to_value(value) {
         Ok(Value::String(text)) => text,
         _ => String::new(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_auditor_is_told_when_the_mandate_excludes_earlier_entries() {
+        let cut = format!("Entries before {}", moment(100));
+        assert!(omissions("A", 100, 0).contains(&cut));
+        assert!(!omissions("A", 100, 100).contains(&cut));
     }
 }

@@ -1,7 +1,7 @@
 //! `carecord guardian`: who acts for a patient who cannot, or does not want to, act alone.
 
 use carecord_health::consent::{Grantee, NewGrant};
-use carecord_health::error::{ABSENT, STATE};
+use carecord_health::error::{ABSENT, FOREIGN, STATE};
 use carecord_health::identity::{Basis, Guardian as Entry, NewGuardian, Power, PublicSubject};
 use carecord_health::ids::{Commitment, Id};
 use carecord_health::vocabulary::{Purpose, Role, Verb};
@@ -20,6 +20,7 @@ use crate::output::Output;
 use crate::session::from_sdk;
 
 const DAY_S: i64 = 86_400;
+const DEFAULT_GRANT_DAYS: i64 = 30;
 
 /// A command of the group `guardian`.
 #[derive(Debug, Args)]
@@ -33,7 +34,7 @@ pub struct Guardian {
 enum Command {
     /// Propose a guardian for a patient (administrator of the patient's hospital).
     Propose(By<Proposed>),
-    /// Approve a proposed guardian (administrator of another organisation).
+    /// Approve a proposed guardian (administrator of another organisation, or the patient for a power of attorney).
     Approve(By<Pair>),
     /// Accept a guardianship, and fetch the keys of earlier records (guardian).
     Accept(By<Ward>),
@@ -45,7 +46,7 @@ enum Command {
     Grant(By<Granted>),
     /// Revoke one of a ward's grants, or with --from end all of a person's access (guardian).
     Revoke(By<Revoked>),
-    /// End a guardianship, and revoke the permits that the guardian gave (registrar of either organisation).
+    /// End a guardianship, and revoke the permits that the guardian gave (registrar of either organisation, the guardian, or the patient for a power of attorney).
     End(By<Pair>),
 }
 
@@ -94,9 +95,9 @@ pub(super) struct Granted {
     to: String,
     #[command(flatten)]
     purpose: Purposeful,
-    /// Number of days until the grant expires.
-    #[arg(long, default_value_t = 30)]
-    days: u32,
+    /// Number of days until the grant expires. By default it expires after 30 days, or with the guardianship if that is sooner.
+    #[arg(long)]
+    days: Option<u32>,
     /// Co-sign a joint grant: the value that the first guardian's command printed.
     #[arg(long, value_name = "ID@UNTIL", conflicts_with = "days", value_parser = jointly)]
     joining: Option<(Id, i64)>,
@@ -153,8 +154,9 @@ async fn propose(me: &Acting, step: Proposed) -> Outcome<()> {
 
 async fn approve(me: &Acting, step: Pair) -> Outcome<()> {
     let (patient, guardian) = step.ids(me)?;
-    let approved =
-        me.administer(async |it| approve_guardian(it, &patient, &guardian).await).await?;
+    let approved = me.administer(async |it| approve_guardian(it, &patient, &guardian).await).await;
+    let hint = "the patient approves a power of attorney. Any other guardianship needs an administrator of an organisation that did not propose it";
+    let approved = approved.map_err(|it| if it.is(FOREIGN) { it.hint(hint) } else { it })?;
     me.show("guardian", &approved);
     Ok(())
 }
@@ -206,9 +208,10 @@ async fn wards(me: &Acting, _: Nothing) -> Outcome<()> {
 async fn grant(me: &Acting, step: Granted) -> Outcome<()> {
     let ward = me.id_of(&step.ward.patient)?;
     let is_first = step.joining.is_none();
-    let (id, until) = match step.joining {
-        Some(first) => first,
-        None => (fresh()?, now_unix_s() + i64::from(step.days) * DAY_S),
+    let (id, until) = match (step.joining, step.days) {
+        (Some(first), _) => first,
+        (None, Some(days)) => (fresh()?, now_unix_s() + i64::from(days) * DAY_S),
+        (None, None) => (fresh()?, default_expiry(me, &ward).await?),
     };
     let reader = me.at_home(&me.id_of(&step.to)?).await?;
     let purpose = step.purpose.granted_to(reader.role)?;
@@ -242,6 +245,18 @@ async fn grant(me: &Acting, step: Granted) -> Outcome<()> {
         }
     }
     Ok(())
+}
+
+/// The end of a grant without `--days`, which must not outlast the caller's guardianship.
+async fn default_expiry(me: &Acting, ward: &Id) -> Outcome<i64> {
+    let guardians = match me.ask(async |it| it.guardians(ward).await).await {
+        // The contract decides whether the caller may grant at all.
+        Err(failure) if !failure.is_of_network() => Vec::new(),
+        guardians => guardians?,
+    };
+    let now = now_unix_s();
+    let own = guardians.iter().filter(|it| it.guardian == *me.own_id() && it.holds(now));
+    Ok(own.map(|it| it.until).fold(now + DEFAULT_GRANT_DAYS * DAY_S, i64::min))
 }
 
 /// Consent to payment goes into the circle of the insurer and the ward's hospital, if they have one.
@@ -284,7 +299,7 @@ async fn end(me: &Acting, step: Pair) -> Outcome<()> {
         Err(failure) if failure.is(ABSENT) => {
             let all = me.ask(async |person| person.guardians(&patient).await).await?;
             let earlier = all.into_iter().find(|it| it.guardian == guardian && it.ended.is_some());
-            let hint = "only the two organisations that appointed a guardian can end the guardianship, and only before it expires";
+            let hint = "until it expires, a guardianship can be ended by the guardian or an organisation that appointed them, and a power of attorney also by the patient";
             me.show("guardian", &earlier.ok_or_else(|| failure.hint(hint))?);
             me.note("this guardianship had already been ended");
             return Ok(());

@@ -34,7 +34,7 @@ With `-o json`, a command writes its error to standard error as one JSON object 
 | 2 | The command line or an input file is wrong. |
 | 3 | Something was not found. |
 | 4 | Access was denied. |
-| 5 | A conflict with a concurrent change. Trying again may work. |
+| 5 | A conflict with a concurrent change, where trying again may work. Or an unmet precondition, such as an id in use (`CR-CC-040`), the wrong state (`CR-CC-050`) or a waiting period (`CR-CC-055`). |
 | 6 | A node could not be reached. |
 | 7 | A timeout. The operation may still complete. |
 

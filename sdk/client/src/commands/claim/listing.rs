@@ -89,6 +89,8 @@ pub(super) fn payment(entry: &ClaimEntry) -> Option<&'static str> {
         // Not "settled": the remittance may have carried a debt forward.
         [] => Some("remitted"),
         open if open.iter().any(|it| it.overpaid) => Some("overpaid"),
+        // A denial waits to be reported in a remittance, but nothing is owed.
+        _ if entry.state == ClaimState::Denied => Some("none"),
         _ if entry.claim.flags.is_empty() => Some("due"),
         _ => Some("held"),
     }

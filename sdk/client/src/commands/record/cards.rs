@@ -22,13 +22,13 @@ use crate::wallet::Names;
 /// What a card says beside its title.
 #[derive(Clone, Debug, Args)]
 pub(super) struct About {
-    /// Kind of record: result, letter, image, prescription, vaccination, note, or a word of your own.
+    /// Kind of record: result, letter, image, prescription, vaccination, note, or a word of your own. In `record add` it needs --title.
     #[arg(long, requires = "title")]
     kind: Option<String>,
-    /// Date of the event that the record describes, as YYYY-MM-DD.
+    /// Date of the event that the record describes, as YYYY-MM-DD. In `record add` it needs --title.
     #[arg(long, requires = "title")]
     date: Option<String>,
-    /// Source of the record, such as a laboratory.
+    /// Source of the record, such as a laboratory. In `record add` it needs --title.
     #[arg(long, requires = "title")]
     source: Option<String>,
 }

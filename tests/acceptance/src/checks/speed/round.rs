@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
-use serde::Serialize;
-use serde_json::Value;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
 
 use crate::Context;
-use crate::checks::bench::{self, Report};
+use crate::checks::bench;
 use crate::checks::growth::consortium::with_homes;
 use crate::program::{Program, Started};
 use crate::trial::{BENCH, CHANNEL, Trial};
@@ -36,6 +36,16 @@ pub(super) enum Load {
     StandardWrites,
     ServiceWrites,
     ServiceQueries,
+}
+
+/// What `carecord bench -o json` reports, with or without `--profile`.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Report {
+    pub(super) committed_per_second: f64,
+    pub(super) p50_ms: f64,
+    pub(super) errors: u64,
+    #[serde(flatten)]
+    details: Map<String, Value>,
 }
 
 #[derive(Serialize)]
