@@ -16,6 +16,7 @@ use crate::error::{Failure, Outcome};
 use crate::session::Session;
 use crate::state::{ChannelEntry, NodeEntry};
 
+pub(crate) use line::socket_failure;
 pub use line::{Line, line, resolves};
 pub(crate) use seen::NO_LEADER;
 pub use seen::{Seen, seen};
@@ -35,11 +36,12 @@ pub fn nodes<'a>(session: &'a Session, channel: &'a ChannelEntry) -> Vec<&'a Nod
         .collect()
 }
 
-/// Those of `nodes` that are in this folder or answer; all of them if that leaves none, so that a call says why.
+/// Those of `nodes` that answer, or that are in this folder and refuse; all of them if that leaves none, so that a call says why.
 pub async fn answering<'a>(session: &Session, nodes: Vec<&'a NodeEntry>) -> Vec<&'a NodeEntry> {
-    let answers = nodes
-        .iter()
-        .map(async |node| (node.is_here() || probe(session, node).await.is_ok()).then_some(*node));
+    let answers = nodes.iter().map(async |node| match node.is_here() {
+        true => (!session.is_silent(node).await).then_some(*node),
+        false => probe(session, node).await.is_ok().then_some(*node),
+    });
     let answering = Vec::from_iter(join_all(answers).await.into_iter().flatten());
     if answering.is_empty() { nodes } else { answering }
 }
@@ -96,11 +98,6 @@ async fn missing_orderers(session: &Session, channel: &ChannelEntry) -> Vec<Stri
     let asked = orderers
         .map(async |node| Some(format!("{}: {}", node.name, probe(session, node).await.err()?)));
     join_all(asked).await.into_iter().flatten().collect()
-}
-
-/// Whether `node` neither answers nor refuses.
-pub(crate) async fn is_silent(session: &Session, node: &NodeEntry) -> bool {
-    probe(session, node).await.is_err_and(|why| why == line::SILENT)
 }
 
 /// What `node` tells of itself, or in a few words why it does not.

@@ -140,7 +140,7 @@ fn call(session: &Session, node: &NodeEntry, request: &Request<'_>) -> Outcome<A
             true => fitting(node, admin, &certificate),
             false => "`carecord network status` shows whether the orderer runs".to_owned(),
         };
-        Failure::new(Code::Participation, error.to_string().to_lowercase())
+        Failure::new(Code::Participation, crate::members::socket_failure(&error))
             .at(format!("{} at {address}", node.name))
             .hint(hint)
     };

@@ -125,7 +125,11 @@ pub async fn register_organisations(session: &Session, channel: &str, own: &str)
     register_organisation(session, channel, own).await?;
     let members = &session.file().channel(Some(channel))?.organisations;
     for other in members.iter().filter(|member| *member != own) {
-        if session.file().registrar(other).is_ok() {
+        if session.file().registrar(other).is_err() {
+            continue;
+        }
+        let Ok(peer) = session.file().peer_of(other) else { continue };
+        if !session.is_silent(peer).await {
             // What another organisation lacks keeps nobody from being registered here.
             let _ = register_organisation(session, channel, other).await;
         }

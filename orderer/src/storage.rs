@@ -100,6 +100,9 @@ pub(crate) async fn reread(mut appender: Appender) -> Result<(Appender, Option<R
 
 pub(crate) fn open_on(log: RecordLog, checkpoints: Checkpoints) -> Result<Opened, Error> {
     let resumed = checkpoints.latest().and_then(|it| Resumed::at(it, &log));
+    if resumed.is_none() && checkpoints.latest().is_some() {
+        tracing::info!(bytes = log.end(), "no usable checkpoint, so the whole log is read");
+    }
     let (resumed, checkpoints) = resumed.map(|it| (it, checkpoints)).unwrap_or_default();
     let blocks = Arc::clone(checkpoints.positions());
     let Resumed { mut places, replay, .. } =

@@ -8,6 +8,7 @@ use carecord_comm::{HttpsClient, TlsIdentity};
 
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::members::socket_failure;
 use crate::session::unusable;
 use crate::state::{NodeEntry, OperationsTls, read_credential};
 
@@ -40,7 +41,7 @@ pub(crate) fn degraded(reason: &str) -> Option<Failure> {
 
 /// Whether the node answers its health check at all.
 pub(crate) fn responds(node: &NodeEntry) -> Result<(), String> {
-    ask(node, HEALTH, None).map(drop).map_err(|error| error.to_string().to_lowercase())
+    ask(node, HEALTH, None).map(drop).map_err(|error| socket_failure(&error))
 }
 
 /// Whether the portal or synchronisation with this operations address is healthy; if not, why.
@@ -56,7 +57,7 @@ fn verdict(answer: io::Result<(u16, String)>) -> Result<(), String> {
             Err(reason(&body)
                 .unwrap_or_else(|| format!("{HEALTH} answers {status} {}", body.trim())))
         }
-        Err(error) => Err(error.to_string().to_lowercase()),
+        Err(error) => Err(socket_failure(&error)),
     }
 }
 

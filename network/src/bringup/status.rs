@@ -85,7 +85,7 @@ async fn node_status(session: &Session, file: &NetworkFile, node: &NodeEntry) ->
         Err(reason) => status.problem = Some(reason),
     }
     // A node that hangs would let every question about every channel time out.
-    if !status.healthy && node.role != "ca" && crate::members::is_silent(session, node).await {
+    if !status.healthy && node.role != "ca" && session.is_silent(node).await {
         return status;
     }
     let mut without_vote = Vec::new();

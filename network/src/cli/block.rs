@@ -42,7 +42,7 @@ impl Block {
 
 async fn list(target: &Chain, count: u64, output: Output) -> Outcome<()> {
     let session = target.open()?;
-    let (node, channel) = (target.node(&session)?, target.channel(&session)?);
+    let (node, channel) = (target.responsive_node(&session).await?, target.channel(&session)?);
     let height = chain::height(&session, node, channel).await?;
     let range = Range::Between(height.saturating_sub(count.max(1)), height - 1);
     let mut blocks = Vec::new();
@@ -74,7 +74,7 @@ async fn list(target: &Chain, count: u64, output: Output) -> Outcome<()> {
 
 async fn show(target: &Chain, number: u64, output: Output) -> Outcome<()> {
     let session = target.open()?;
-    let (node, channel) = (target.node(&session)?, target.channel(&session)?);
+    let (node, channel) = (target.responsive_node(&session).await?, target.channel(&session)?);
     let block = chain::summary(&chain::block(&session, node, channel, number).await?);
     let value = json!({"schema": "carecord.block/v1", "channel": channel, "block": block});
     output.result(&value, || people(&block));

@@ -86,14 +86,17 @@ async fn export(chain: &Chain, out: &Path, force: bool, output: Output) -> Outco
             .hint("choose another name with --out, or overwrite it with --force"));
     }
     let session = chain.open()?;
-    let node = chain.node(&session)?;
+    let node = chain.responsive_node(&session).await?;
     let export = chain::export(&session, node, chain.channel(&session)?, out).await?;
     output.result(&export, || {
+        let valid = match node.role.as_str() {
+            "orderer" => "an orderer does not know which are valid".to_owned(),
+            _ => format!("{} valid", export.valid),
+        };
         format!(
-            "{} blocks with {} transactions ({} valid), {} bytes, in {}",
+            "{} blocks with {} transactions ({valid}), {} bytes, in {}",
             export.blocks,
             export.transactions,
-            export.valid,
             export.bytes,
             out.display()
         )

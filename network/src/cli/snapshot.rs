@@ -68,7 +68,7 @@ impl Snapshot {
         match self {
             Self::Create { chain, block, no_wait, timeout } => {
                 let session = chain.open()?;
-                let snapshots = of(&chain, &session)?;
+                let snapshots = of(&chain, &session).await?;
                 let block = block.unwrap_or(0);
                 if no_wait {
                     snapshots.generate(block).await?;
@@ -82,7 +82,7 @@ impl Snapshot {
             }
             Self::Cancel { chain, block } => {
                 let session = chain.open()?;
-                of(&chain, &session)?.cancel(block).await?;
+                of(&chain, &session).await?.cancel(block).await?;
                 output.text("cancelled");
             }
             Self::List { chain } => list(&chain, output).await?,
@@ -100,8 +100,8 @@ impl Snapshot {
     }
 }
 
-fn of<'a>(chain: &'a Chain, session: &'a Session) -> Outcome<Snapshots<'a>> {
-    Snapshots::of(session, chain.node(session)?, chain.channel(session)?)
+async fn of<'a>(chain: &'a Chain, session: &'a Session) -> Outcome<Snapshots<'a>> {
+    Snapshots::of(session, chain.responsive_node(session).await?, chain.channel(session)?)
 }
 
 fn show(output: Output, shown: &Shown) {
@@ -114,7 +114,7 @@ fn show(output: Output, shown: &Shown) {
 
 async fn list(chain: &Chain, output: Output) -> Outcome<()> {
     let session = chain.open()?;
-    let snapshots = of(chain, &session)?;
+    let snapshots = of(chain, &session).await?;
     let completed: Vec<Shown> = snapshots.completed()?.into_values().collect();
     // A peer that is down has files all the same.
     let pending = snapshots.pending().await.unwrap_or_else(|failure| {

@@ -43,7 +43,7 @@ impl Agreement<'_> {
     /// Agrees for this host's organisation to what the hospital has proposed. `witnesses` are the two that its operator expects.
     pub(crate) async fn accept(&self, witnesses: &[String]) -> Outcome<()> {
         let (main, home) = (self.main, self.main.home(self.hospital).await?);
-        let (own, mut proposed) = (&main.reader()?.organisation, home.witnesses.clone());
+        let (own, mut proposed) = (&main.reader().await?.organisation, home.witnesses.clone());
         if let Some(replacement) = &home.replacement {
             proposed.retain(|it| *it != replacement.old);
             proposed.push(replacement.new.clone());

@@ -31,7 +31,7 @@ struct Holder<'a> {
 
 /// Does what this host can do now, and fails with what it waits for. The caller holds the lock.
 pub(super) async fn advance(main: Main<'_>, home: &Home) -> Outcome<()> {
-    let (root, admin) = (main.session.dir().root(), main.reader()?);
+    let (root, admin) = (main.session.dir().root(), main.reader().await?);
     if !home.is_held_by(&admin.msp_id) {
         return leave(main.session, home);
     }

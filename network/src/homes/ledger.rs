@@ -10,7 +10,7 @@ use serde::de::DeserializeOwned;
 use crate::codes::Code;
 use crate::configuring::{self, Current};
 use crate::error::{Failure, Outcome};
-use crate::session::{Session, from_sdk, retry, takes_connections};
+use crate::session::{Session, from_sdk, retry};
 use crate::state::UserEntry;
 use crate::{chain, people};
 
@@ -33,25 +33,26 @@ impl Notices {
 }
 
 impl<'a> Main<'a> {
-    /// A host's own administrator. In a single directory, that of a member whose peer runs.
-    pub(super) fn reader(self) -> Outcome<&'a UserEntry> {
+    /// A host's own administrator. In a single directory, that of a member whose peer responds.
+    pub(super) async fn reader(self) -> Outcome<&'a UserEntry> {
         let file = self.session.file();
         if file.is_host() {
             return file.reader("");
         }
-        let peer = file.peers_on(file.channel(Some(self.name))?).find(|it| takes_connections(it));
+        let peers = Vec::from_iter(file.peers_on(file.channel(Some(self.name))?));
+        let peer = self.session.first_responsive(peers).await;
         let none = || Failure::new(Code::GatewayUnreachable, "no peer of the channel is running");
         file.reader(&peer.ok_or_else(none)?.organisation)
     }
 
     pub(crate) async fn current(self) -> Outcome<Current> {
         let entry = self.session.file().channel(Some(self.name))?;
-        Box::pin(configuring::current(self.session, entry, self.reader()?)).await
+        Box::pin(configuring::current(self.session, entry, self.reader().await?)).await
     }
 
     /// All home channels, open or not.
     pub(crate) async fn homes(self) -> Outcome<Vec<Home>> {
-        let contract = people::contract(self.session, self.reader()?, self.name)?;
+        let contract = people::contract(self.session, self.reader().await?, self.name)?;
         send(&contract, calls::homes::list_all()).await
     }
 
@@ -74,7 +75,7 @@ impl<'a> Main<'a> {
     }
 
     pub(super) async fn notices(self, home: &Home) -> Outcome<Notices> {
-        let own = &self.reader()?.organisation;
+        let own = &self.reader().await?.organisation;
         self.call(own, calls::homes::notices(&home.hospital)).await.map(Notices)
     }
 
@@ -85,7 +86,7 @@ impl<'a> Main<'a> {
         value: &impl Serialize,
     ) -> Outcome<()> {
         let text = serde_json::to_string(value).map_err(|it| Failure::new(Code::ConfigFile, it))?;
-        let own = &self.reader()?.organisation;
+        let own = &self.reader().await?.organisation;
         self.call(own, calls::homes::post(&home.hospital, topic, &text)).await
     }
 

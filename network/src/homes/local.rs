@@ -78,6 +78,7 @@ async fn update(main: Main<'_>, home: &Home, wanted: &Wanted) -> Outcome<()> {
         }
         let (sender, mut nodes) = (signers[0], configuring::nodes_of(session, &next));
         nodes.retain(|node| takes_connections(node));
+        let nodes = crate::members::answering(session, nodes).await;
         let envelope = configuring::envelope(
             &entry.name,
             session.signer(sender)?.as_ref(),

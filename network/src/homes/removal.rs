@@ -54,7 +54,7 @@ async fn remedy(main: Main<'_>, leaving: &[MspId], staying: &[MspId]) -> Outcome
             return Ok(Some(format!("replace a witness of {hospital}, or move its patients")));
         }
     }
-    let (own, mut after) = (&main.reader()?.organisation, String::new());
+    let (own, mut after) = (&main.reader().await?.organisation, String::new());
     loop {
         let page = match main.call(own, calls::records::endangered(leaving, &after)).await {
             Err(failure) if failure.code() == NO_SUCH_FUNCTION => return Ok(None),

@@ -136,7 +136,7 @@ pub(crate) async fn has_patients(main: Main<'_>, organisation: &str) -> Outcome<
 }
 
 pub(super) async fn has_residents(main: Main<'_>, home: &Home) -> Outcome<bool> {
-    let (own, mut after) = (&main.reader()?.organisation, String::new());
+    let (own, mut after) = (&main.reader().await?.organisation, String::new());
     loop {
         let page = main.call(own, calls::homes::residents(&home.hospital, &after)).await?;
         if !page.items.is_empty() || page.next.is_empty() {

@@ -39,6 +39,14 @@ pub async fn line(address: &str) -> Line {
     }
 }
 
+/// Describes the failure of a blocking socket, whose timeout the system calls "resource temporarily unavailable".
+pub(crate) fn socket_failure(error: &std::io::Error) -> String {
+    match error.kind() {
+        ErrorKind::WouldBlock => "does not answer: it may be paused or overloaded".to_owned(),
+        _ => error.to_string().to_lowercase(),
+    }
+}
+
 /// The last cause of an error, which is the one that says something.
 pub(super) fn words(error: &(dyn std::error::Error + 'static)) -> String {
     let last = std::iter::successors(Some(error), |error| error.source()).last().unwrap_or(error);

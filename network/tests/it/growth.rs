@@ -14,15 +14,15 @@ use futures::{StreamExt, stream};
 
 use crate::support::Running;
 
-fn session(network: &Running) -> Session {
+pub(crate) fn session(network: &Running) -> Session {
     Session::open(Path::new(network.dir())).unwrap()
 }
 
 /// A node that keeps its connections and answers nothing, until this is dropped.
-struct Frozen(Process);
+pub(crate) struct Frozen(Process);
 
 impl Frozen {
-    fn node(session: &Session, name: &str) -> Self {
+    pub(crate) fn node(session: &Session, name: &str) -> Self {
         let process = Process::of_file(&session.file().node(name).unwrap().pid_file).unwrap();
         process.freeze();
         Self(process)

@@ -7,6 +7,7 @@ use std::process::{Command, Stdio};
 use carecord::process::Process;
 use rustix::process::{Pid, Signal, kill_process};
 
+use crate::growth::{Frozen, session};
 use crate::support::{Running, binary, carecord, failure, json, text};
 
 const CONTENT: &str = r#"{"resourceType":"Observation","valueQuantity":{"value":1.10}}"#;
@@ -75,6 +76,23 @@ fn somebody_new_gets_a_certificate_and_is_registered() {
     assert!(Path::new(shown["user"]["certificate_file"].as_str().unwrap()).is_file());
     let again = json(&["identity", "register", "--dir", dir, "zoe"]);
     assert_eq!(again["role"], "practitioner", "to register twice changes nothing");
+    assert_commands_skip_a_paused_first_peer(&network);
+}
+
+fn assert_commands_skip_a_paused_first_peer(network: &Running) {
+    let _paused = Frozen::node(&session(network), "hospital-a");
+    std::thread::scope(|threads| {
+        for line in ["identity register doctor-b", "chaincode list", "ledger export --out chain"] {
+            threads.spawn(move || {
+                let begun = std::time::Instant::now();
+                network.run(line);
+                // A command that retries at the paused peer takes longer.
+                assert!(begun.elapsed().as_secs() < 25, "{line}");
+            });
+        }
+        let said = network.attempt("network status").unwrap_err();
+        assert!(said.contains("does not answer: it may be paused"), "{said}");
+    });
 }
 
 #[test]

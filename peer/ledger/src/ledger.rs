@@ -266,7 +266,12 @@ impl Ledger {
         if number < self.first() {
             return Err(Error::BlockBeforeSnapshot { block: number, first: self.first() });
         }
-        Ok(self.blocks.read(number)?)
+        // Clients receive this error, so only the node's log names the file.
+        self.blocks.read(number).map_err(|error| {
+            tracing::error!(block = number, %error, "reading the block log failed");
+            let reason = "this peer cannot read it; its operator finds the cause in the peer's log";
+            Error::Stored { number, reason }
+        })
     }
 
     /// Reads stored blocks for deliver streams; it may be a block ahead of [`Ledger::height`].

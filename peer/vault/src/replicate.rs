@@ -93,6 +93,7 @@ impl VaultService {
         let (mut is_troubled, mut after, mut next_page) = (true, String::new(), Instant::now());
         // One content that the last round left short. When it is complete, for example with a new witness, others may be too.
         let mut sample = None;
+        let mut is_first = true;
         loop {
             if Instant::now() >= next_page {
                 let page = self.prove_page(&mut after).await;
@@ -102,8 +103,9 @@ impl VaultService {
             if let Some(kept) = sample.as_ref().filter(|_| !is_troubled) {
                 is_troubled = self.look_after(kept).await.short == 0;
             }
-            let rest = if is_troubled { self.whole_round(&mut sample).await } else { None };
-            is_troubled = rest.is_some();
+            let rest =
+                if is_troubled { self.whole_round(&mut sample, is_first).await } else { None };
+            (is_troubled, is_first) = (rest.is_some(), false);
             // The count of short contents must not stay high for long after the missing vault is back.
             let retry = Instant::now() + rest.unwrap_or_default().max(ROUND_RETRY_PAUSE);
             sleep_until(if is_troubled || sample.is_some() {
@@ -116,10 +118,13 @@ impl VaultService {
     }
 
     /// Returns the rest before another round, if that may get further.
-    async fn whole_round(&self, sample: &mut Option<Kept>) -> Option<Duration> {
+    async fn whole_round(&self, sample: &mut Option<Kept>, is_first: bool) -> Option<Duration> {
         let begun = Instant::now();
         match self.replicate_sampling(sample).await {
             Ok(Round { contents, sent, short, moved, unanswered, .. }) => {
+                // Vaults that start together miss each other at first. The repeated round counts those that stay away.
+                let short = if is_first { short - unanswered } else { short };
+                self.export_short(short);
                 if sent > 0 || short > 0 || moved > 0 {
                     tracing::info!(sent, short, moved, "copies looked after");
                 }
@@ -184,7 +189,11 @@ impl VaultService {
 
     /// Looks after the copies of everything that this vault keeps.
     pub async fn replicate(&self) -> Result<Round, Error> {
-        self.replicate_sampling(&mut None).await
+        self.replicate_sampling(&mut None).await.inspect(|round| self.export_short(round.short))
+    }
+
+    fn export_short(&self, contents: u64) {
+        self.0.metrics.short.set(i64::try_from(contents).unwrap_or(i64::MAX));
     }
 
     /// Also sets `sample` to one of the contents that stay short.
@@ -197,7 +206,6 @@ impl VaultService {
         loop {
             let kept = self.0.store.kept_after(&after)?;
             let Some(last) = kept.last() else {
-                self.0.metrics.short.set(i64::try_from(round.short).unwrap_or(i64::MAX));
                 return Ok(round);
             };
             after = last.key();

@@ -6,6 +6,7 @@ mod failover;
 mod failure;
 mod fault;
 mod named_peer;
+mod presence;
 mod renewed;
 mod retry;
 
@@ -17,7 +18,7 @@ use std::time::Duration;
 
 use carecord_comm::dial::dial_reloading;
 use carecord_comm::tls::TlsIdentity;
-use carecord_comm::{ClientTls, Endpoint};
+use carecord_comm::{ClientTls, Endpoint, Presence};
 use carecord_msp::{Signer, SigningIdentity};
 use carecord_sdk::Gateway;
 use carecord_sdk::wrap::EncryptionKey;
@@ -47,6 +48,8 @@ pub struct Session {
     gateways: Mutex<BTreeMap<(String, PathBuf), Gateway>>,
     /// By organisation.
     carriers: Mutex<BTreeMap<String, Vec<UserEntry>>>,
+    /// The nodes that were found unresponsive, by name.
+    silent: Mutex<BTreeMap<String, Presence>>,
     pub(crate) held: Option<Held>,
     /// The name of the peer that persons use as their gateway, if the user chose one.
     pub(crate) node: Option<String>,
@@ -78,6 +81,7 @@ impl Session {
             connections: Mutex::default(),
             gateways: Mutex::default(),
             carriers: Mutex::default(),
+            silent: Mutex::default(),
             held: None,
             node: None,
         }

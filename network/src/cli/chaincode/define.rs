@@ -70,7 +70,8 @@ pub(in crate::cli) struct Commit {
 
 impl Defined {
     async fn definition(&self, session: &Session, output: Output) -> Outcome<Definition> {
-        let (peer, channel) = (self.chain.node(session)?, self.chain.channel(session)?);
+        let (peer, channel) =
+            (self.chain.responsive_node(session).await?, self.chain.channel(session)?);
         let admin = session.file().reader(&peer.organisation)?;
         let found = chaincodes::committed(session, peer, admin, channel, &self.name).await?;
         let before =
@@ -123,7 +124,8 @@ impl Defined {
         session: &Session,
         definition: &Definition,
     ) -> Outcome<Vec<(String, bool)>> {
-        let (peer, channel) = (self.chain.node(session)?, self.chain.channel(session)?);
+        let (peer, channel) =
+            (self.chain.responsive_node(session).await?, self.chain.channel(session)?);
         let admin = session.file().reader(&peer.organisation)?;
         let approvals = chaincodes::readiness(session, peer, admin, channel, definition).await?;
         Ok(approvals.into_iter().collect())

@@ -58,7 +58,7 @@ impl Explain {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let session = self.chain.open()?;
         let channel = self.chain.channel(&session)?;
-        let peer = self.peer(&session)?;
+        let peer = self.peer(&session).await?;
         let admin = session.file().admin(&peer.organisation)?;
         let (collection, query) =
             (self.collection.unwrap_or_default(), self.query.unwrap_or_default());
@@ -82,8 +82,8 @@ impl Explain {
     }
 
     /// A peer answers only its own administrators, so the default is never another host's peer.
-    fn peer<'a>(&self, session: &'a Session) -> Outcome<&'a NodeEntry> {
-        let (file, usual) = (session.file(), self.chain.node(session)?);
+    async fn peer<'a>(&self, session: &'a Session) -> Outcome<&'a NodeEntry> {
+        let (file, usual) = (session.file(), self.chain.responsive_node(session).await?);
         if self.chain.node.is_some() || file.admin(&usual.organisation).is_ok() {
             return Ok(usual);
         }

@@ -31,7 +31,8 @@ impl List {
     }
 
     async fn committed(&self, session: &Session, output: Output) -> Outcome<()> {
-        let (peer, channel) = (self.chain.node(session)?, self.chain.channel(session)?);
+        let (peer, channel) =
+            (self.chain.responsive_node(session).await?, self.chain.channel(session)?);
         let admin = session.file().reader(&peer.organisation)?;
         let all = chaincodes::committed_all(session, peer, admin, channel).await?;
         let mut rows = Vec::new();

@@ -140,7 +140,7 @@ async fn cause(Found { network, summary, .. }: &Found) -> Option<String> {
 }
 
 async fn policy(wanted: &Wanted, session: &Session, found: &Found) -> Option<String> {
-    let (file, peer) = (session.file(), wanted.chain.node(session).ok()?);
+    let (file, peer) = (session.file(), wanted.chain.responsive_node(session).await.ok()?);
     let channel = file.channel(wanted.chain.channel.as_deref()).ok()?;
     let (admin, name) = (file.reader(&peer.organisation).ok()?, found.summary.chaincode.as_ref()?);
     let defined = chaincodes::committed(session, peer, admin, &channel.name, name).await.ok()??;

@@ -45,7 +45,7 @@ pub(super) struct Found {
 impl Wanted {
     pub(super) async fn find(&self, session: &Session) -> Outcome<Found> {
         let (channel, tx_id) = (self.chain.channel(session)?, &self.tx_id);
-        let network = self.network(session)?;
+        let network = self.network(session).await?;
         if let Some(name) = &self.user
             && session.file().user(name)?.reader().is_person()
         {
@@ -81,8 +81,8 @@ impl Wanted {
     }
 
     /// What every member may read needs no person: the node's own administrator asks, as for blocks.
-    fn network(&self, session: &Session) -> Outcome<Network> {
-        let (file, node) = (session.file(), self.chain.node(session)?);
+    async fn network(&self, session: &Session) -> Outcome<Network> {
+        let (file, node) = (session.file(), self.chain.responsive_node(session).await?);
         let gateway = match &self.user {
             Some(name) => session.gateway(file.user(name)?, self.chain.node.as_deref())?,
             None => session.gateway(file.reader(&node.organisation)?, Some(&node.name))?,

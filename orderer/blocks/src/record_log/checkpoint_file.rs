@@ -44,6 +44,9 @@ pub(super) struct Saved {
     /// What the log's owner has made of the records.
     #[prost(bytes = "bytes", tag = "8")]
     pub(super) state: Bytes,
+    /// Masks the checksums in the index file.
+    #[prost(fixed32, tag = "9")]
+    pub(super) salt: u32,
 }
 
 #[derive(Clone, PartialEq, Message)]
@@ -104,7 +107,8 @@ impl Saved {
 
     fn fits(&self, open: Open<'_>) -> io::Result<bool> {
         let (segment, index) = (open(&format::segment_name(self.base))?, open(INDEX_NAME)?);
-        let has_ends = |last| [0, last].iter().all(|it| read_entry(&*index, *it).is_some());
+        let has_ends =
+            |last| [0, last].iter().all(|it| read_entry(&*index, self.salt, *it).is_some());
         Ok(anchor(&*segment, self.end.saturating_sub(self.base))? == self.anchor
             && self.indexed.checked_sub(1).is_none_or(has_ends))
     }

@@ -9,6 +9,7 @@ use bytes::Bytes;
 use prost::Message;
 
 use super::checkpoint_file::{self, NAMES, Saved, anchor, open_or_create};
+use super::format::HEAD;
 use super::positions::{INDEX_NAME, Positions};
 use super::{Options, RecordLog, open};
 use crate::Error;
@@ -58,11 +59,16 @@ impl Checkpoints {
         let newest = Saved::newest(&|name| storage.open(name));
         let log = open::open(storage, options, newest.as_ref().map_or(0, |it| it.1.checked_from))?;
         let Some((slot, saved)) = newest.filter(|it| it.1.end <= log.end()) else {
+            if log.end() > HEAD as u64 {
+                let (folder, bytes) = (log.storage.describe(""), log.end());
+                tracing::info!(folder, bytes, "no usable checkpoint, so the whole log is read");
+            }
             checkpoint_file::remove_all(&*log.storage)?;
             return Ok((log, Self::default()));
         };
-        let positions = Positions::resume(&log.storage, saved.indexed, saved.recent.clone())
-            .map_err(|source| Error::Io { file: log.storage.describe(INDEX_NAME), source })?;
+        let positions =
+            Positions::resume(&log.storage, saved.salt, saved.indexed, saved.recent.clone())
+                .map_err(|source| Error::Io { file: log.storage.describe(INDEX_NAME), source })?;
         let mut checkpoints = Self { positions: Arc::new(positions), ..Self::default() };
         checkpoints.adopt(&log, slot, saved);
         Ok((log, checkpoints))
@@ -111,11 +117,11 @@ impl Checkpoints {
         let copies = summary.needed.range(..checked_from).map(|it| log.read(*it).map(Into::into));
         let copies = copies.collect::<Result<_, _>>()?;
         // The index is durable before a checkpoint relies on it.
-        let (indexed, recent) =
+        let (salt, indexed, recent) =
             self.positions.flush(&log.storage, summary.final_count).map_err(failed)?;
         let (base, state) = (segment.base, summary.state);
         let anchor = anchor(&*segment.file, end - base).map_err(failed)?;
-        let saved = Saved { end, base, anchor, checked_from, copies, indexed, recent, state };
+        let saved = Saved { end, base, anchor, checked_from, copies, indexed, recent, state, salt };
         open_or_create(&*log.storage, name).and_then(|it| saved.write(&*it)).map_err(failed)?;
         self.adopt(log, self.next_slot, saved);
         Ok(())

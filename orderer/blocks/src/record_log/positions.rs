@@ -1,8 +1,10 @@
 //! The position of each block in a log. Only those after the last checkpoint are in memory.
 //!
 //! The file `index` has 12 bytes for each earlier block: the position, and a crc32 of ordinal and position. Both are big-endian.
+//! The crc32 is masked with a random salt that the checkpoints hold, so no entry of another log's index passes.
 
 use std::collections::BTreeMap;
+use std::hash::{BuildHasher, RandomState};
 use std::io;
 use std::sync::Arc;
 
@@ -33,16 +35,18 @@ struct Table {
 #[derive(Debug)]
 struct Files {
     index: Arc<dyn StoredFile>,
+    salt: u32,
     described: String,
     /// A reader must not keep the directory locked after the writer has closed it.
     storage: std::sync::Weak<dyn Storage>,
 }
 
 impl Files {
-    fn open(storage: &Arc<dyn Storage>) -> io::Result<Self> {
+    fn open(storage: &Arc<dyn Storage>, salt: u32) -> io::Result<Self> {
         let index = open_or_create(&**storage, INDEX_NAME)?;
         Ok(Self {
             index,
+            salt,
             described: storage.describe(INDEX_NAME),
             storage: Arc::downgrade(storage),
         })
@@ -57,7 +61,8 @@ impl Files {
         log: &RecordReader,
         ordinal_of: impl Fn(&Head) -> Result<Option<u64>, Error>,
     ) -> Result<u64, Error> {
-        let intact = |at: u64| read_entry(&*self.index, at).map(|position| (at, position));
+        let intact =
+            |at: u64| read_entry(&*self.index, self.salt, at).map(|position| (at, position));
         let (first, start) =
             (0..ordinal).rev().find_map(intact).map_or((0, 0), |it| (it.0 + 1, it.1));
         let (next, end) = (ordinal + 1..indexed).find_map(intact).unwrap_or((indexed, u64::MAX));
@@ -89,7 +94,8 @@ impl Files {
     fn rewrite(&self, positions: &BTreeMap<u64, u64>) {
         let Some(_locked) = self.storage.upgrade() else { return };
         let written = positions.iter().try_for_each(|(ordinal, position)| {
-            self.index.write_at(&Vec::from_iter(entry(*ordinal, *position)), ordinal * ENTRY_BYTES)
+            let bytes = Vec::from_iter(entry(self.salt, *ordinal, *position));
+            self.index.write_at(&bytes, ordinal * ENTRY_BYTES)
         });
         let file = self.described.as_str();
         match written {
@@ -102,10 +108,11 @@ impl Files {
 impl Positions {
     pub(super) fn resume(
         storage: &Arc<dyn Storage>,
+        salt: u32,
         indexed: u64,
         recent: Vec<u64>,
     ) -> io::Result<Self> {
-        let table = Table { files: Some(Files::open(storage)?), indexed, recent };
+        let table = Table { files: Some(Files::open(storage, salt)?), indexed, recent };
         Ok(Self { table: RwLock::new(table) })
     }
 
@@ -126,7 +133,7 @@ impl Positions {
         let Some(files) = table.files.as_ref().filter(|_| ordinal < table.indexed) else {
             return Ok(table.offset(ordinal).and_then(|it| table.recent.get(it)).copied());
         };
-        if let Some(position) = read_entry(&*files.index, ordinal) {
+        if let Some(position) = read_entry(&*files.index, files.salt, ordinal) {
             return Ok(Some(position));
         }
         files.repair((ordinal, table.indexed), log, ordinal_of).map(Some)
@@ -152,22 +159,25 @@ impl Positions {
         table.indexed = table.indexed.min(count);
     }
 
-    /// Makes the first `count` durable. Returns how many the file then has, and the other positions.
+    /// Makes the first `count` durable. Returns the salt, how many the file then has, and the other positions.
     pub(super) fn flush(
         &self,
         storage: &Arc<dyn Storage>,
         count: u64,
-    ) -> io::Result<(u64, Vec<u64>)> {
-        let (files, table) = (Files::open(storage)?, self.table.read());
+    ) -> io::Result<(u32, u64, Vec<u64>)> {
+        let table = self.table.read();
+        let salt = table.files.as_ref().map_or_else(new_salt, |it| it.salt);
+        let files = Files::open(storage, salt)?;
         let moved = table.offset(count).unwrap_or(0).min(table.recent.len());
         let (moved, recent) = table.recent.split_at(moved);
-        let entries = (table.indexed..).zip(moved).flat_map(|(ordinal, it)| entry(ordinal, *it));
+        let entries =
+            (table.indexed..).zip(moved).flat_map(|(ordinal, it)| entry(salt, ordinal, *it));
         files.index.write_at(&Vec::from_iter(entries), table.indexed * ENTRY_BYTES)?;
         files.index.sync()?;
         let (indexed, recent) = (table.indexed + moved.len() as u64, recent.to_vec());
         drop(table);
         *self.table.write() = Table { files: Some(files), indexed, recent: recent.clone() };
-        Ok((indexed, recent))
+        Ok((salt, indexed, recent))
     }
 }
 
@@ -177,15 +187,19 @@ impl Table {
     }
 }
 
-/// `None` if the entry is missing or damaged.
-pub(super) fn read_entry(index: &dyn StoredFile, ordinal: u64) -> Option<u64> {
+fn new_salt() -> u32 {
+    RandomState::new().hash_one(INDEX_NAME) as u32
+}
+
+/// `None` if the entry is missing, damaged or from another index.
+pub(super) fn read_entry(index: &dyn StoredFile, salt: u32, ordinal: u64) -> Option<u64> {
     let mut bytes = [0; ENTRY_BYTES as usize];
     index.read_at(&mut bytes, ordinal.checked_mul(ENTRY_BYTES)?).ok()?;
     let position = u64::from_be_bytes(*bytes.first_chunk()?);
-    entry(ordinal, position).eq(bytes).then_some(position)
+    entry(salt, ordinal, position).eq(bytes).then_some(position)
 }
 
-fn entry(ordinal: u64, position: u64) -> impl Iterator<Item = u8> {
+fn entry(salt: u32, ordinal: u64, position: u64) -> impl Iterator<Item = u8> {
     let checksum = crc32fast::hash([ordinal, position].map(u64::to_be_bytes).as_flattened());
-    position.to_be_bytes().into_iter().chain(checksum.to_be_bytes())
+    position.to_be_bytes().into_iter().chain((checksum ^ salt).to_be_bytes())
 }

@@ -6,10 +6,10 @@ use std::os::unix::fs::FileExt;
 use std::path::Path;
 use std::sync::Arc;
 
+use carecord_blocks::BlockLog;
 use carecord_blocks::block_log::LABEL;
 use carecord_blocks::record_log::{Check, Options, archive, check, remove_checkpoints};
 use carecord_blocks::storage::{Disk, Simulated, Storage};
-use carecord_blocks::{BlockLog, Error};
 use carecord_proto::hash::sha256;
 
 use crate::compression::FIRST;
@@ -158,10 +158,17 @@ fn an_older_log_is_read_once_and_its_check_then_covers_all_that_a_start_reads() 
 }
 
 #[test]
-fn the_index_of_another_log_never_gives_a_wrong_block() {
+fn the_index_of_another_log_is_rebuilt() {
     let (storage, other) = (filled(), Simulated::new());
     // Each of these records is as long as two of the first log.
     fill(&mut open(&other), 0..60, &"x".repeat(44));
-    storage.set_content("index", other.content("index"));
-    assert!(matches!(open(&storage).read(1), Err(Error::OutOfOrder { expected: 1, found: 2 })));
+    let foreign = other.content("index");
+    storage.set_content("index", foreign.clone());
+    assert_holds(&open(&storage), 0..60, "block");
+
+    // A start checks only the first and the last entry.
+    let mut mixed = storage.content("index");
+    mixed[12..240].copy_from_slice(&foreign[12..240]);
+    storage.set_content("index", mixed);
+    assert_holds(&open(&storage), 0..60, "block");
 }

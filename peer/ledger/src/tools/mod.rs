@@ -37,6 +37,8 @@ pub fn rollback(dir: &Path, to: u64) -> Result<(), Error> {
         return Err(Error::NoSuchEnd { to, first, last: next.saturating_sub(1) });
     }
     log.check_cut(to + 1)?;
+    // The state is kept unless every block of the replay can be read, also those in an archive.
+    (reader.first()..=to).try_for_each(|number| reader.read(number).map(drop))?;
     discard_state(dir)?;
     Ok(log.cut(to + 1)?)
 }

@@ -2,6 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
+use carecord_blocks::storage::Disk;
+use carecord_blocks::{BlockLog, block_log, record_log};
 use carecord_ledger::tools::{rebuild, rollback, verify};
 use carecord_ledger::{Error, Ledger, Options};
 use carecord_proto::common::Block;
@@ -156,4 +158,30 @@ fn state_that_was_half_removed_is_no_obstacle() {
     rollback(&path, 3).unwrap();
     assert!(!path.join("state.discarded").exists());
     reopens(&path, 4, &blocks, hash);
+}
+
+#[test]
+fn without_the_archive_a_rollback_is_refused_and_a_reader_sees_no_path() {
+    let (dir, cold) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let (path, ..) = made(dir.path());
+    let folder = path.join("blocks");
+    let stored = Vec::from_iter(BlockLog::open_dir(&folder).unwrap().reader().blocks_from(0));
+    std::fs::remove_dir_all(&folder).unwrap();
+    let small =
+        record_log::Options { segment_bytes: 100, ..record_log::Options::new(block_log::LABEL) };
+    let mut log = BlockLog::open(Disk::open(&folder).unwrap(), small).unwrap();
+    for block in stored {
+        log.append_block(&block.unwrap()).unwrap();
+        log.sync().unwrap();
+    }
+    drop(log);
+    record_log::archive(&folder, cold.path().to_str().unwrap(), 4).unwrap();
+    drop(cold);
+
+    let said = rollback(&path, BLOCKS - 2).unwrap_err().to_string();
+    assert!(said.contains("archived segment"), "{said}");
+    let ledger = Ledger::open(&path, options()).unwrap();
+    assert_eq!(ledger.height(), BLOCKS);
+    let said = ledger.block(2).unwrap_err().to_string();
+    assert!(said.contains("block 2") && !said.contains('/'), "{said}");
 }

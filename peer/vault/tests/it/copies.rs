@@ -302,6 +302,25 @@ async fn a_round_is_repeated_when_a_new_members_peer_becomes_known() {
     is_copied_soon_after(async |vault| acquaint(&[vault]).await).await;
 }
 
+#[tokio::test]
+async fn after_a_start_a_content_is_short_only_if_a_vault_misses_two_rounds() {
+    let fleet = Fleet::of(&MEMBERS[..2]).await;
+    fleet.record(&content(100)).await;
+    let (vault, begun) = (fleet.vault(0), std::time::Instant::now());
+    acquaint(&[vault]).await;
+    vault.miss(MEMBERS[1]);
+    let counted = tokio::time::timeout(Duration::from_secs(60), async {
+        while vault.metrics.short.get() == 0 {
+            tokio::time::sleep(Duration::from_millis(50)).await;
+        }
+    });
+    tokio::select! {
+        () = vault.service.keep_copies(Duration::from_secs(3_600)) => unreachable!(),
+        counted = counted => counted.unwrap(),
+    }
+    assert!(begun.elapsed() >= Duration::from_secs(5));
+}
+
 async fn is_copied_soon_after(outage: impl AsyncFnOnce(&Running)) {
     let fleet = Fleet::of(&MEMBERS[..2]).await;
     let (_, cid) = fleet.record(&content(100)).await;

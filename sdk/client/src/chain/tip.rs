@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use carecord_comm::Presence;
 use carecord_proto::block as wire;
 use carecord_proto::common::BlockchainInfo;
 use futures::future::try_join_all;
@@ -58,9 +57,7 @@ async fn height_if_there(
     if !node.is_here() && session.file().has_several_peers(&node.organisation) {
         return Ok(prompt_height(session, node, channel).await);
     }
-    let presence =
-        Presence::new(session.connect(node, session.file().reader(&node.organisation)?)?);
-    match presence.unless_silent(height(session, node, channel)).await {
+    match session.unless_silent(node, Box::pin(height(session, node, channel))).await? {
         Some(Err(failure)) if failure.code() == Code::GatewayUnreachable.text() => Ok(None),
         Some(Err(_)) if !node.is_here() => Ok(None),
         height => height.transpose(),

@@ -36,7 +36,7 @@ pub struct Chain {
     /// Name of the channel. Default: the network's first channel.
     #[arg(short = 'C', long, env = "CARECORD_CHANNEL")]
     pub channel: Option<String>,
-    /// Node to connect to. Default: the first peer that accepts a connection.
+    /// Node to connect to. Default: the first peer that responds.
     #[arg(long, env = "CARECORD_NODE")]
     pub node: Option<String>,
 }
@@ -80,6 +80,17 @@ impl Chain {
             // None: the first one, so that the failure names it.
             None => file.peer_of(members.first().map_or("", String::as_str)),
         }
+    }
+
+    /// Like [`Self::node`], and the default also skips unresponsive peers.
+    pub async fn responsive_node<'a>(&self, session: &'a Session) -> Outcome<&'a NodeEntry> {
+        if self.node.is_some() {
+            return self.node(session);
+        }
+        let file = session.file();
+        let members = &file.channel(self.channel.as_deref())?.organisations;
+        let peers = Vec::from_iter(members.iter().filter_map(|member| file.peer_of(member).ok()));
+        session.first_responsive(peers).await.map_or_else(|| self.node(session), Ok)
     }
 
     /// Says at which peers a gateway that could not be reached may be.

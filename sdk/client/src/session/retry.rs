@@ -4,10 +4,15 @@ use std::future::Future;
 use std::time::Duration;
 
 use carecord_sdk::{Effect, Error, operation};
+use tokio::time::Instant;
+
+use crate::codes::Code;
 
 const TRIES_MAX: usize = 40;
 const LOOKUPS_MAX: usize = 10;
 const PAUSE: Duration = Duration::from_millis(50);
+/// How long an unreachable node is tried. Each try at an unresponsive one takes seconds, so [`TRIES_MAX`] would take minutes.
+const UNREACHABLE_MAX: Duration = Duration::from_secs(20);
 
 /// Whether the same call may succeed a moment later, and has changed nothing.
 pub fn is_passing(error: &Error) -> bool {
@@ -18,10 +23,15 @@ pub fn is_passing(error: &Error) -> bool {
 pub async fn retry<T, F: Future<Output = Result<T, Error>>>(
     call: impl Fn() -> F,
 ) -> Result<T, Error> {
-    let mut tries = 1;
+    let (mut tries, mut first_failure) = (1, None::<Instant>);
     loop {
         match operation(call()).await {
             Err(error) if is_passing(&error) && tries < TRIES_MAX => {
+                if super::from_sdk(&error).code() == Code::GatewayUnreachable.text()
+                    && first_failure.get_or_insert_with(Instant::now).elapsed() >= UNREACHABLE_MAX
+                {
+                    return Err(error);
+                }
                 tokio::time::sleep(PAUSE).await;
                 tries += 1;
             }

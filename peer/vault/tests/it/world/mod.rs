@@ -82,6 +82,7 @@ pub(crate) struct Running {
     pub(crate) view: Arc<View>,
     pub(crate) custodian: EncryptionKey,
     pub(crate) msp_id: String,
+    pub(crate) metrics: VaultMetrics,
     server: tokio::task::JoinHandle<()>,
     address: SocketAddr,
 }
@@ -377,7 +378,7 @@ impl Ward {
             store,
             custodian.clone(),
             limits,
-            metrics,
+            metrics.clone(),
         );
         let address = listener.local_addr().unwrap();
         let connections = tokio_stream::wrappers::TcpListenerStream::new(listener);
@@ -390,7 +391,7 @@ impl Ward {
             router.serve_with_incoming(connections).await.unwrap();
         });
         let client = connected(address).await;
-        Running { service, client, view, custodian, msp_id, server, address }
+        Running { service, client, view, custodian, msp_id, metrics, server, address }
     }
 }
 
