@@ -57,11 +57,16 @@ pub(crate) fn resume(file: &NetworkFile) -> Outcome<Vec<&str>> {
     let mut resumed = Vec::new();
     for node in &file.nodes {
         let directory = node.config_file.with_file_name("");
+        let mut was_waiting = node.role == "orderer"
+            && node.is_here()
+            && carecord_orderer::resume_restored(&node.data_dir)
+                .map_err(|error| Failure::node(&node.name, &error))?;
         if let Some(mut marker) = Marker::read(&directory)? {
             marker.is_resumed = true;
             marker.write(&directory)?;
-            resumed.push(node.name.as_str());
+            was_waiting = true;
         }
+        resumed.extend(was_waiting.then_some(node.name.as_str()));
     }
     Ok(resumed)
 }

@@ -30,6 +30,24 @@ pub struct StoredChain {
     height: u64,
 }
 
+/// Stops the restored channels in an orderer's data directory from waiting for consenters that do not answer.
+///
+/// The orderer may be running. Returns whether it has such a channel.
+pub fn resume_restored(data: &Path) -> Result<bool, Error> {
+    if !data.exists() {
+        return Ok(false);
+    }
+    let (folders, mut has_any) = (Folders::at(data), false);
+    for channel in folders.channels()? {
+        let folder = folders.folder(&channel)?;
+        if folder.is_restored() {
+            folder.mark_resumed()?;
+            has_any = true;
+        }
+    }
+    Ok(has_any)
+}
+
 impl Import {
     /// Whether the orderer with this data directory lacks the channel, or has committed no block
     /// since the channel's data was created or restored.

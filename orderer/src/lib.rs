@@ -40,7 +40,7 @@ pub use cluster::OwnCertificates;
 pub use config::Config;
 pub use credentials::Credentials;
 pub use error::Error;
-pub use import::{Import, StoredChain};
+pub use import::{Import, StoredChain, resume_restored};
 pub use orderer::{ChannelStatus, Orderer, Statuses};
 pub use participation::{ConsenterView, Consenters};
 pub use preferred_leader::IsPreferred;

@@ -1,6 +1,7 @@
 //! One look at each node of a channel.
 
 use carecord_comm::Introduction;
+use carecord_proto::block::header_hash;
 use futures::future::join_all;
 use serde::Serialize;
 
@@ -40,6 +41,7 @@ pub struct Seen {
 pub async fn seen(session: &Session, channel: &ChannelEntry) -> Vec<Seen> {
     let nodes = super::nodes(session, channel);
     let mut all = join_all(nodes.iter().map(|node| look(session, channel, node))).await;
+    Box::pin(mark_forks(session, &channel.name, &nodes, &mut all)).await;
     for at in 0..all.len() {
         let (before, this) = all.split_at_mut(at);
         let differs = |other: &&Seen| other.problem.is_none() && this[0].differs_from(other);
@@ -50,6 +52,57 @@ pub async fn seen(session: &Session, channel: &ChannelEntry) -> Vec<Seen> {
         }
     }
     all
+}
+
+/// Compares each node's chain with the one that is being ordered, at the last block that both have.
+async fn mark_forks(session: &Session, channel: &str, nodes: &[&NodeEntry], all: &mut [Seen]) {
+    let mut tips = Vec::new();
+    for (at, seen) in all.iter().enumerate() {
+        if let (Some(tip), None) = (&seen.tip, &seen.problem) {
+            tips.push((at, tip.clone()));
+        }
+    }
+    // An orderer that is halted or has no leader reports no tip.
+    let reference = tips.iter().max_by_key(|(at, tip)| (nodes[*at].role == "orderer", tip.height));
+    let Some((reference, ordered)) = reference.map(|(at, tip)| (nodes[*at], tip.clone())) else {
+        return;
+    };
+    let mut comparisons = Vec::new();
+    for (at, tip) in &tips {
+        comparisons.push(differing_block(
+            session,
+            channel,
+            (nodes[*at], tip),
+            (reference, &ordered),
+        ));
+    }
+    let differing = join_all(comparisons).await;
+    for ((at, _), number) in tips.iter().zip(differing) {
+        all[*at].problem = number.map(|number| {
+            format!(
+                "its block {number} differs from that of {}: a fork, see CR-ORD-001",
+                reference.name
+            )
+        });
+    }
+}
+
+/// The number of the last block that both nodes have, if it is known to differ.
+async fn differing_block(
+    session: &Session,
+    channel: &str,
+    one: (&NodeEntry, &Tip),
+    other: (&NodeEntry, &Tip),
+) -> Option<u64> {
+    if one.1.header_hash == other.1.header_hash {
+        return None;
+    }
+    let (shorter, longer) =
+        if one.1.height < other.1.height { (one.1, other.0) } else { (other.1, one.0) };
+    let number = shorter.height.checked_sub(1)?;
+    let block = tokio::time::timeout(READ, chain::block(session, longer, channel, number)).await;
+    let header = block.ok()?.ok()?.header?;
+    (hex::encode(header_hash(&header)) != shorter.header_hash).then_some(number)
 }
 
 async fn look(session: &Session, channel: &ChannelEntry, node: &NodeEntry) -> Seen {

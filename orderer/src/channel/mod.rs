@@ -10,6 +10,7 @@ mod owner;
 mod peers;
 mod readmission;
 mod replies;
+mod restore;
 mod shared;
 mod standing;
 mod transfer;

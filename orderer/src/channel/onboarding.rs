@@ -7,15 +7,15 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use carecord_consensus::onboarding::{Answer, Decision, Obstacle, decide};
+use carecord_consensus::onboarding::{Decision, Obstacle, decide};
 use carecord_consensus::{NodeId, Record, Restored};
 use futures::future::join_all;
 
 use super::ahead::SETTLING;
 use super::follower::{Follower, Mode, Offer};
 use super::life::End;
-use super::{Shared, State};
-use crate::cluster;
+use super::{Shared, State, restore};
+use crate::cluster::{self, Reply};
 use crate::host::Host;
 use crate::storage::Appender;
 
@@ -36,7 +36,7 @@ pub(super) struct Onboarding {
     longer: BTreeSet<String>,
     /// A source that does not answer, and since when one has not.
     unreachable: Option<(String, Instant)>,
-    /// Since when nothing has spoken against adopting the chain.
+    /// Since when nothing has spoken against adopting the chain, or starting on a restored one.
     clear_since: Option<Instant>,
     logged: Option<(String, Instant)>,
 }
@@ -84,11 +84,25 @@ impl Onboarding {
                     other => return other,
                 };
             }
-            let others = self.ask_consenters(own).await;
+            let mut replies = self.ask_consenters(own).await;
+            let needs_all = self.shared.folder.is_restored()
+                && !replies.is_empty()
+                && !restore::has_intact_voter(&replies);
+            if needs_all && self.shared.folder.is_resumed() {
+                restore::ignore_unreachable(&mut replies);
+            }
+            let obstacle = restore::obstacle(restored.stored(), &replies).filter(|_| needs_all);
+            let others = Vec::from_iter(replies.into_iter().map(|(id, it)| (id, it.answer)));
             let beyond_sources = restored.stored() + u64::from(!self.longer.is_empty());
             let known_height = self.shared.progress().height.max(beyond_sources);
-            match decide(restored, known_height, &others) {
-                Decision::Start => return Outcome::Start(appender),
+            let decision =
+                obstacle.map_or_else(|| decide(restored, known_height, &others), Decision::Wait);
+            match decision {
+                Decision::Start => {
+                    if !needs_all || self.has_settled() {
+                        return Outcome::Start(appender);
+                    }
+                }
                 Decision::Adopt(records) => {
                     if self.has_waited() {
                         return self.adopt(appender, records, restored.stored()).await;
@@ -135,7 +149,7 @@ impl Onboarding {
         }
     }
 
-    async fn ask_consenters(&self, own: NodeId) -> Vec<(NodeId, Answer)> {
+    async fn ask_consenters(&self, own: NodeId) -> Vec<(NodeId, Reply)> {
         let members = self.shared.members.load_full();
         let mut asked = Vec::new();
         for member in members.iter().filter(|member| member.id != own) {
@@ -146,9 +160,14 @@ impl Onboarding {
         join_all(asked).await
     }
 
+    /// Whether running peers with more blocks have had their time to ask for the next one.
+    fn has_settled(&mut self) -> bool {
+        self.clear_since.get_or_insert_with(Instant::now).elapsed() >= SETTLING
+    }
+
     /// Whether nodes with more blocks have had their time to show up.
     fn has_waited(&mut self) -> bool {
-        let clear_since = *self.clear_since.get_or_insert_with(Instant::now);
+        let has_settled = self.has_settled();
         if let Some((address, since)) = self.unreachable.clone()
             && since.elapsed() < SOURCE_TIMEOUT
         {
@@ -158,7 +177,7 @@ impl Onboarding {
             ));
             return false;
         }
-        clear_since.elapsed() >= SETTLING
+        has_settled
     }
 
     async fn adopt(

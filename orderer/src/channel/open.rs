@@ -42,8 +42,8 @@ pub(crate) fn open(
     let lacks_blocks = opened.restored.as_ref().is_some_and(Restored::log_lacks_blocks);
     let onboarding = join_block.is_some();
     let new_data = folder.has_new_data();
-    if new_data {
-        folder.mark_new_data()?; // a restored backup is known by its missing incarnation, which is made below
+    if folder.is_restored() && !folder.is_resumed() {
+        folder.mark_restored()?; // a restored backup is known by its missing incarnation, which is made below
     }
     let only_block =
         (new_data && stored == 1).then(|| opened.log.last_config_block(0)).transpose()?;

@@ -22,6 +22,6 @@ pub(crate) use links::Links;
 pub(crate) use members::{Member, Members};
 pub use own::OwnCertificates;
 pub(crate) use pins::Pins;
-pub(crate) use progress::ask as ask_progress;
+pub(crate) use progress::{Reply, ask as ask_progress};
 pub(crate) use readmit::ask as ask_readmission;
 pub(crate) use service::ClusterService;

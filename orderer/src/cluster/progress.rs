@@ -14,13 +14,30 @@ use crate::Error;
 
 /// The header: height, reach of the Raft log, and 1 or 0 for whether the node may vote, separated by spaces.
 const HEADER: &str = "carecord-progress";
+/// The header with [`Reply::unconfirmed_height`].
+const UNCONFIRMED: &str = "carecord-unconfirmed-height";
 /// How long a consenter may take to answer.
 const TIMEOUT: Duration = Duration::from_secs(3);
 /// An earlier version sends no report. It is assumed to hold the chain, so that no second Raft log starts beside its own.
 const UNREPORTED: Progress = Progress { height: 0, log_reach: u64::MAX, votes: true };
 
+/// What a consenter has replied.
+#[derive(Clone, Copy)]
+pub(crate) struct Reply {
+    pub(crate) answer: Answer,
+    /// How many blocks it has stored, if its data is new. Earlier versions do not report this.
+    pub(crate) unconfirmed_height: Option<u64>,
+}
+
 /// Adds this node's report to an answer.
-pub(super) fn write(progress: Progress, headers: &mut MetadataMap) {
+pub(super) fn write(
+    progress: Progress,
+    unconfirmed_height: Option<u64>,
+    headers: &mut MetadataMap,
+) {
+    if let Some(height) = unconfirmed_height {
+        headers.insert(UNCONFIRMED, height.into());
+    }
     let text = format!("{} {} {}", progress.height, progress.log_reach, u8::from(progress.votes));
     if let Ok(value) = text.parse() {
         headers.insert(HEADER, value);
@@ -34,15 +51,17 @@ fn read(headers: &MetadataMap) -> Option<Progress> {
 }
 
 /// Asks the consenter at `address`, with each of this node's certificates until one is known there.
-pub(crate) async fn ask(links: &Links, channel: &str, address: &str) -> Answer {
+pub(crate) async fn ask(links: &Links, channel: &str, address: &str) -> Reply {
     for attempt in 0..links.certificates() {
         match tokio::time::timeout(TIMEOUT, ask_once(links, channel, address, attempt)).await {
-            Ok(Ok(progress)) => return Answer::Joined(progress),
+            Ok(Ok(reply)) => return reply,
             Ok(Err(error)) if error.is_stranger() => {}
-            Ok(Err(_)) | Err(_) => return Answer::Unreachable,
+            Ok(Err(_)) | Err(_) => {
+                return Reply { answer: Answer::Unreachable, unconfirmed_height: None };
+            }
         }
     }
-    Answer::Absent
+    Reply { answer: Answer::Absent, unconfirmed_height: None }
 }
 
 async fn ask_once(
@@ -50,8 +69,12 @@ async fn ask_once(
     channel: &str,
     address: &str,
     attempt: usize,
-) -> Result<Progress, Error> {
+) -> Result<Reply, Error> {
     let request = BlocksRequest { channel: channel.to_owned(), start: 1, end: 0 };
     let answer = links.client(channel, address, attempt)?.blocks(request).await?;
-    Ok(read(answer.metadata()).unwrap_or(UNREPORTED))
+    let headers = answer.metadata();
+    Ok(Reply {
+        answer: Answer::Joined(read(headers).unwrap_or(UNREPORTED)),
+        unconfirmed_height: headers.get(UNCONFIRMED).and_then(|it| it.to_str().ok()?.parse().ok()),
+    })
 }

@@ -114,7 +114,9 @@ impl Cluster for ClusterService {
         let (sender, stream) = mpsc::channel(READ_AHEAD);
         let mut response: Response<Self::BlocksStream> =
             Response::new(Box::pin(ReceiverStream::new(stream)));
-        super::progress::write(channel.shared().progress(), response.metadata_mut());
+        let shared = channel.shared();
+        let unconfirmed_height = shared.has_new_data().then(|| shared.stored());
+        super::progress::write(shared.progress(), unconfirmed_height, response.metadata_mut());
         tokio::task::spawn_blocking(move || send_blocks(&channel, start, end, &sender));
         Ok(response)
     }

@@ -30,6 +30,10 @@ const BEFORE: &str = ".before";
 const JOIN_BLOCK: &str = "join.block";
 /// Present from the creation or the restore of a channel's data until this node commits a block as a consenter.
 const NEW_DATA: &str = "new-data";
+/// The content of [`NEW_DATA`] after a restore.
+const RESTORED: &[u8] = b"restored";
+/// Its content once the operator has decided not to wait for consenters that do not answer.
+const RESUMED: &[u8] = b"resumed";
 /// The name of this body of data. A backup leaves it out.
 pub const INCARNATION: &str = "incarnation";
 
@@ -199,7 +203,25 @@ impl Folder {
         self.0.join(NEW_DATA).exists() || !self.0.join(INCARNATION).exists()
     }
 
-    pub(crate) fn mark_new_data(&self) -> Result<(), Error> {
+    /// Whether the new data comes from a backup. An unreadable mark counts as that.
+    pub(crate) fn is_restored(&self) -> bool {
+        !self.0.join(INCARNATION).exists()
+            || self.read(NEW_DATA).map_or(true, |mark| mark.is_some_and(|it| !it.is_empty()))
+    }
+
+    pub(crate) fn is_resumed(&self) -> bool {
+        self.read(NEW_DATA).is_ok_and(|mark| mark.as_deref() == Some(RESUMED))
+    }
+
+    pub(crate) fn mark_restored(&self) -> Result<(), Error> {
+        self.write(NEW_DATA, RESTORED)
+    }
+
+    pub(crate) fn mark_resumed(&self) -> Result<(), Error> {
+        self.write(NEW_DATA, RESUMED)
+    }
+
+    fn mark_new_data(&self) -> Result<(), Error> {
         self.write(NEW_DATA, b"")
     }
 

@@ -1,6 +1,6 @@
 //! All consenters start with new data while a follower holds the chain. They fetch all of it and go on after its last block.
 
-use carecord_orderer::{Import, StoredChain};
+use carecord_orderer::{Import, StoredChain, resume_restored};
 use carecord_proto::common::{Block, OrdererAddresses, Status};
 use prost::Message;
 
@@ -206,4 +206,56 @@ async fn started_from_the_genesis_block_they_order_nothing_until_they_are_given_
     }
     service.goes_on(0).await;
     assert!(!Import::is_needed(service.cluster.nodes[0].data(), CHANNEL).unwrap());
+}
+
+/// Three consenters are restored from backups of 3, 5 and 7 blocks. The first two run, and wait for the third.
+async fn restored_without_the_newest() -> Service {
+    let (mut cluster, mut backups) = (Cluster::start(3).await, Vec::new());
+    for (index, height) in [3, 5, 7].into_iter().enumerate() {
+        order(&cluster, index, 2).await;
+        cluster.wait_height(height).await;
+        cluster.stop_node(index).await;
+        backups.push(cluster.back_up(index));
+        cluster.start_node(index).await;
+    }
+    crate::deliver::one(&cluster, 2, &cluster.user(), None).await;
+    let chain = all(&cluster, 2, &cluster.user(), 7).await;
+    for (index, backup) in backups.iter().enumerate() {
+        cluster.stop_node(index).await;
+        for omitted in ["incarnation", "pins.json"] {
+            std::fs::remove_file(backup.path().join(omitted)).unwrap();
+        }
+        cluster.restore(index, backup);
+    }
+    cluster.start_node(0).await;
+    cluster.start_node(1).await;
+    let service = Service { cluster, follower: 3, older: Vec::new(), newest: Vec::new(), chain };
+    service.refuses(0, "does not answer").await;
+    service.refuses(1, "does not answer").await;
+    service
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_restored_majority_waits_for_the_newest_backup_also_after_a_restart() {
+    let mut service = restored_without_the_newest().await;
+    service.cluster.stop_node(1).await;
+    service.cluster.start_node(1).await;
+    service.refuses(1, "does not answer").await;
+    service.cluster.start_node(2).await;
+    tells(&service.cluster, 0, &["consenter", "active"]).await;
+    order(&service.cluster, 0, 1).await;
+    service.holds_one_more(0..=2).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_restored_majority_continues_its_longest_chain_when_it_is_resumed() {
+    let mut service = restored_without_the_newest().await;
+    for node in &service.cluster.nodes[..2] {
+        assert!(resume_restored(node.data()).unwrap());
+    }
+    tells(&service.cluster, 0, &["consenter", "active"]).await;
+    order(&service.cluster, 0, 1).await;
+    service.chain.truncate(5);
+    service.holds_one_more(0..=1).await;
+    assert!(!resume_restored(service.cluster.nodes[0].data()).unwrap());
 }

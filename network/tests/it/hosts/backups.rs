@@ -209,6 +209,11 @@ fn a_restored_host_with_the_only_orderer_waits_for_the_others_and_continues_thei
     hosts.run("A", "backup resume");
     hosts.run("A", "network up --detach");
     hosts.run("A", "chaincode query health identity:Me --as nora");
+
+    // A orders a block in the place of one that only B has. B's chain stays the longer one.
+    hosts.run("A", "cert revoke --user nora");
+    hosts.run("B", "network up --detach");
+    hosts.refuses("A", "network status", &["peer@B: its block", "a fork"]);
 }
 
 #[test]
