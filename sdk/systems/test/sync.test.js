@@ -85,6 +85,23 @@ test("what a patient has hidden or erased does not come back, in its record or i
   );
 });
 
+test("readers are told, without the type, when an erased record keeps a new allergy out", async (t) => {
+  for (const place of [{}, { encounter: { reference: "Encounter/e" } }]) {
+    const { person, server, fromFiles, records, contents, missing } = await scene(t);
+    const allergy = (id) => ({ resourceType: "AllergyIntolerance", id, patient: { reference: "Patient/1" }, ...place });
+    const sync = (...ids) => fromFiles({ "all.ndjson": [...server.resources, ...ids.map(allergy)] });
+    await sync("latex");
+    await person.records.erase((await records()).find((it) => it.text.includes("latex")).id);
+    await sync("latex");
+    assert.deepEqual(await missing(), []);
+    await sync("latex", "peanut");
+    assert.deepEqual(await missing(), ["*"]);
+    assert.doesNotMatch((await contents()).join(), /latex|peanut|allerg|erased|hidden/i);
+    await sync("latex");
+    assert.deepEqual(await missing(), []);
+  }
+});
+
 test("what is not said to be theirs stays out, whatever the server answers to a search", async (t) => {
   const { server, sync, names } = await scene(t);
   const unsaid = (id, visit) => result(id, "1", { subject: undefined, encounter: { reference: `Encounter/${visit}` } });

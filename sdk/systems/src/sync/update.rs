@@ -15,7 +15,7 @@ use super::inlining::{Inliner, take_binaries};
 use super::journal::{Journal, Page};
 use super::notice;
 use super::parts::{Member, Part};
-use super::placing::{Places, place};
+use super::placing::{Places, is_supporting, is_visit, place};
 use super::report::Report;
 use super::resources::{Resources, has_changed_person};
 use super::writing::Writer;
@@ -108,7 +108,7 @@ impl Update<'_> {
         let is_unread = |kind: &str| draft.gaps.iter().chain(common).any(|it| it.touches(kind));
         Box::pin(self.writer.verify(self.person, page, is_unread)).await?;
         let open = self.writer.open_parts(self.person, page).await?;
-        Box::pin(self.write(&mut draft, (people, &copy, &open), page)).await?;
+        let kept_out = Box::pin(self.write(&mut draft, (people, &copy, &open), page)).await?;
         let Draft { mut gaps, mut report, .. } = draft;
         let is_unread = |kind: &str| gaps.iter().chain(common).any(|it| it.touches(kind));
         let (emptied, stuck) =
@@ -117,7 +117,8 @@ impl Update<'_> {
         gaps.extend(stuck);
         let withdrawn = (is_gone && open.iter().any(|it| it != notice::PART))
             .then(|| Gap::new(Extent::Anything, Cause::Withdrawn, "everything", "is withdrawn"));
-        report.absorb(self.tell(gaps.iter().chain(common).chain(&withdrawn), &open, page).await?);
+        let told = gaps.iter().chain(common).chain(&withdrawn).chain(&kept_out);
+        report.absorb(self.tell(told, &open, page).await?);
         report.miss(Some(self.person), &gaps);
         report.leave(Some(self.person), left_out);
         Ok(report)
@@ -179,12 +180,13 @@ impl Update<'_> {
         Draft { resources, unread, gaps, report }
     }
 
+    /// Returns the gap that readers are told of if a closed record keeps new resources out.
     async fn write(
         &self,
         draft: &mut Draft,
         (people, copy, open): (&People<'_, '_>, &LastCopy, &BTreeSet<String>),
         page: &mut Page,
-    ) -> Outcome<()> {
+    ) -> Outcome<Option<Gap>> {
         let binaries = take_binaries(&mut draft.resources);
         let Draft { resources, unread, gaps, report } = draft;
         note_deletions(page, resources, unread, copy);
@@ -227,7 +229,7 @@ impl Update<'_> {
             self.writer.write((self.journal, self.person), page, parts, frozen).await?;
         report.absorb(written);
         gaps.extend(stuck);
-        Ok(())
+        Ok(closed_record_gap(&places, page, open))
     }
 
     /// The texts of the resources that change on their way: by an attachment, or by the mark of a flaw.
@@ -299,6 +301,25 @@ impl Update<'_> {
             self.writer.write((self.journal, self.person), page, parts, BTreeSet::new()).await?;
         Ok(Report { left_out: report.left_out, ..Report::default() })
     }
+}
+
+/// A gap if a hidden or erased record keeps out a resource that it never held. It names neither the type nor the reason.
+///
+/// The resource gets no other record, because it may be an erased fact under a new id. What joins a closed visit is hidden with
+/// that visit, but an allergy matters beyond it.
+fn closed_record_gap(places: &Places<'_>, page: &Page, open: &BTreeSet<String>) -> Option<Gap> {
+    let mut unwritten =
+        page.parts.iter().filter(|(part, it)| it.digest.is_none() && !open.contains(*part));
+    let keeps_out = unwritten.any(|(part, written)| {
+        let held = BTreeSet::from_iter(written.resources.iter().map(String::as_str));
+        places.iter().any(|(&name, parts)| {
+            parts.contains(part.as_str())
+                && !held.contains(name)
+                && !is_supporting(name)
+                && (!is_visit(part) || kind_of(name) == "AllergyIntolerance")
+        })
+    });
+    keeps_out.then(|| Gap::new(Extent::Anything, Cause::Outdated, "something new", "is left out"))
 }
 
 /// Remembers the address of each resource that has left the chart, so that the FHIR API can report its deletion.
