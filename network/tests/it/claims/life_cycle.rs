@@ -47,7 +47,10 @@ fn correct_a_paid_claim(network: &Running) {
     assert_eq!(deductible_left(network), 10_000);
     assert_eq!(settle(network, CLERK), json!({"total": "40000", "offset": 0, "owed": 0}));
 
+    let listed = network.run("record list --as insurer-clerk");
+    let original = listed["records"][0]["id"].as_str().unwrap();
     assert_eq!(submit(network, "=A1", "2024-03-05", 200), "replaced");
+    network.run(&format!("record open {original} --out original --as insurer-clerk"));
     assert_eq!(submit(network, "=A1", "2024-03-05", 600), "superseded");
     assert_says(network, &submit_for("alice"), "--replaces");
     assert_eq!(settle(network, SUCCESSOR), json!({"total": "0", "offset": 0, "owed": 32_000}));

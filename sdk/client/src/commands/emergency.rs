@@ -47,7 +47,7 @@ enum Command {
     Pending(By<Nothing>),
     /// List when a practitioner used break-glass access in the last seven days, on all channels (auditor).
     Uses(By<Named>),
-    /// End a practitioner's designation for break-glass access (administrator of either organisation that gave it).
+    /// End a practitioner's running emergencies, and their designation for break-glass access (administrator of either organisation that gave it).
     End(By<Named>),
     /// Forbid break-glass access to your records, and delete their emergency key shares (patient).
     Forbid(By<Nothing>),

@@ -101,7 +101,7 @@ fn described(error: &Error) -> Failure {
         Error::NoKey { record } => {
             let cause = format!("no vault has a key to record {record} for this reader");
             Failure::foreign("CR-VLT-031", Exit::Denied, cause).hint(
-                "if `carecord key rotate` was interrupted, run it again; else the key is delivered when the record's patient or author next lists their records, or runs `carecord key rewrap`. If it used to open, see `carecord network status`. In an emergency, use `carecord emergency open`",
+                "if `carecord key rotate` was interrupted, run it again; else the key is delivered when the record's patient or author next lists their records, or runs `carecord key rewrap`. If it used to open, the record may be lost: see `carecord network status`. In an emergency, use `carecord emergency open`",
             )
         }
         Error::Untrusted(reason) if error.is_ambiguous_id() => Failure::new(Code::Argument, reason)
@@ -230,6 +230,13 @@ mod tests {
             failure.to_string(),
             "error CR-CC-031: NOT_FOUND: nothing is stored under the key\n  hint: put a value first"
         );
+    }
+
+    #[test]
+    fn a_record_without_a_key_may_be_lost() {
+        let record = carecord_health::ids::Id::new("a".repeat(32)).unwrap();
+        let said = from_sdk(&Error::NoKey { record }).to_string();
+        assert!(said.contains("the record may be lost"), "{said}");
     }
 
     #[test]

@@ -152,7 +152,25 @@ impl Places {
 
     async fn place_of(&self, record: &Id) -> Outcome<usize> {
         let found = self.in_circles.get_or_try_init(|| self.claimed()).await;
-        Ok(found.map_err(|error| from_sdk(&error))?.get(record).copied().unwrap_or_default())
+        match found.map_err(|error| from_sdk(&error))?.get(record) {
+            Some(place) => Ok(*place),
+            None if self.role == Some(Role::Insurer) => {
+                Box::pin(self.place_of_replaced(record)).await
+            }
+            None => Ok(0),
+        }
+    }
+
+    /// A claim names only the record of its latest version. The insurer's list in the circle also has the earlier ones.
+    async fn place_of_replaced(&self, record: &Id) -> Outcome<usize> {
+        for (place, circle) in self.persons.iter().enumerate().skip(1) {
+            let listed =
+                circle.readable(Purpose::Payment).await.map_err(|error| from_sdk(&error))?;
+            if listed.iter().any(|it| it.id == *record) {
+                return Ok(place);
+            }
+        }
+        Ok(0)
     }
 
     async fn claimed_or_erased(&self, records: &[Id]) -> Result<BTreeMap<Id, usize>, Error> {
