@@ -17,6 +17,7 @@ mod sync;
 
 use carecord_client::error::Outcome;
 use carecord_client::session::{from_sdk, retry};
+use carecord_sdk::NO_SUCH_FUNCTION;
 
 pub use facade::{Admit, Fhir};
 pub use question::Question;

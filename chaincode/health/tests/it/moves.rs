@@ -15,8 +15,11 @@ use carecord_health::{
     home,
     ids::MspId,
     moves::{MOVE_SECONDS, PatientMove, PatientState, StateRow},
+    telemetry::vaults,
 };
 
+use crate::governance::{assert_under_hospital_b, take_over};
+use crate::money::Bank;
 use crate::town::{
     PUBLISHED, Person, Town, add_record, appoint, assert_valid, grant_to, new_record, open, opens,
     random_id,
@@ -174,6 +177,20 @@ fn care_follows_the_patient_there_and_back() {
         let list = if from == MAIN { "main:consent:ListForMe" } else { "consent:ListForMe" };
         assert_eq!(world.town.ok::<Value>(&doctor.identity, &[list, "", "10"])["items"], json!([]));
     }
+}
+
+#[test]
+fn the_new_hospital_takes_over_money_that_stays_on_the_main_channel() {
+    let Bank { mut town, patient, doctor, .. } = Bank::with(2_000);
+    (town.patient, town.doctor) = (patient.clone(), doctor);
+    let mut world = World::of(town);
+    world.move_to(B);
+    world.on(MAIN).refused(&admin(A), &["records:AcceptTransfer", &patient.id], "CR-CC-030");
+    for _ in 0..2 {
+        take_over(&mut world.town, &patient);
+        assert_under_hospital_b(&world.town, &patient, &["acctin"]);
+    }
+    assert!(world.opens(B));
 }
 
 #[test]
@@ -385,4 +402,26 @@ fn an_interrupted_move_can_be_approved_and_run_again() {
     world.copy(&moving, |_| ());
     world.move_to(A);
     assert!(world.opens(A));
+}
+
+#[test]
+fn former_batches_are_erased_only_by_their_patient_after_a_move() {
+    let (town, batch) = crate::telemetry::town_with_batch();
+    let mut world = World::of(town);
+    let erase = ["telemetry:EraseFormerBatches", batch.link.as_str()];
+    let is_erased = |town: &Town| {
+        let main = |key: &str| {
+            Some(town.ledger.state().get(&("health".to_owned(), key.to_owned()))?.value.to_vec())
+        };
+        vaults::is_erased(&main, &main, &batch.link, 1, &batch.cid)
+    };
+    assert_eq!(world.by_ann(MAIN, &erase), json!(false));
+    world.move_to(A);
+    let other = world.town.other_patient.clone();
+    let owner = std::mem::replace(&mut world.ann, other);
+    world.move_to(B);
+    assert_eq!(world.by_ann(MAIN, &erase), json!(true));
+    assert!(!is_erased(&world.town));
+    assert!(world.town.ok::<bool>(&owner.identity, &erase));
+    assert!(is_erased(&world.town));
 }
