@@ -10,7 +10,7 @@ export const FUNCTIONS = {
     evaluate: "ListMine ListMineLatest ListMyActs ListForAuditor Get ListMandates",
   },
   channels: {
-    submit: "Open Accept Cancel TopUp Delegate Invoice PayInvoice CloseCooperative CloseUnilateral Expire Challenge Witness Finalize",
+    submit: "Open Accept Cancel TopUp Delegate Invoice PayPart PayInvoice CloseCooperative CloseUnilateral Expire Challenge Witness Finalize",
     evaluate: "Get Beats ListMine",
   },
   claims: {
@@ -66,7 +66,7 @@ export const FUNCTIONS = {
     evaluate: "ListDuties ListProviders GetQuota GetObject GetChallenge ListTasks ListQuotas ListObjects",
   },
   telemetry: {
-    submit: "LinkDevice AcceptLink UnlinkDevice EraseBatches Anchor SetRule EndRule RaiseAlert Ack Escalate",
+    submit: "LinkDevice AcceptLink UnlinkDevice EraseBatches EraseFormerBatches Anchor SetRule EndRule RaiseAlert Ack Escalate",
     evaluate: "ProveSample GetLink ListLinks ListBatches ListOpenAlerts ListAlerts",
   },
   token: {

@@ -72,7 +72,7 @@ export interface Contracts {
     proveCustody(recordId: string, version: number, purpose: Purpose): Promise<Custody>;
     /** Names the hospital to which the calling patient wants to move. For patient. */
     transfer(org: string): Promise<void>;
-    /** Accepts a patient who wants to move to the caller's hospital. For hospital-admin. */
+    /** Accepts a patient who wants to move to the caller's hospital, or repeats a finished move. For hospital-admin. */
     acceptTransfer(patientId: string): Promise<void>;
     /** Moves the next page of a patient's records and grants to their new home hospital. For hospital-admin. */
     moveOn(patientId: string, limit: number): Promise<Move>;
@@ -292,8 +292,10 @@ export interface Contracts {
     topUp(channelId: string, amount: string, base: SignedState): Promise<Channel>;
     /** Authorises a watchtower to challenge on the caller's behalf. For patient, insurer, practitioner. */
     delegate(channelId: string, tower: string): Promise<Channel>;
-    /** Invoices the visit. For practitioner. */
+    /** Invoices the visit, or replaces an unpaid invoice with a lower one. For practitioner. */
     invoice(channelId: string, invoice: Invoice): Promise<Channel>;
+    /** Sets the part of the invoice that the payee gets if the payment channel closes without a signed state. For patient, insurer. */
+    payPart(channelId: string, amount: string): Promise<Channel>;
     /** Pays the invoice from the deposit and closes the payment channel. For patient, insurer. */
     payInvoice(channelId: string, hash: string): Promise<Channel>;
     /** Closes the payment channel at a state that both sides signed as final. For patient, insurer, practitioner. */
@@ -820,6 +822,8 @@ export interface Contracts {
     unlinkDevice(linkId: string): Promise<void>;
     /** Erases the batches of an ended link that are not records. For patient. */
     eraseBatches(linkId: string): Promise<void>;
+    /** Erases a link's batches on the channels that the caller has left, and returns false if there are none. It shows the link's id to all members. For patient. */
+    eraseFormerBatches(linkId: string): Promise<boolean>;
     /** Adds a signed batch to the chain of a link. For device. */
     anchor(batch: NewBatch): Promise<void>;
     /** Sets an encrypted alert rule for a link. For practitioner. */

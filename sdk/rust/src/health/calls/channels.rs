@@ -45,7 +45,7 @@ pub fn delegate(channel_id: &model::channels::ChannelId, tower: &model::ids::Id)
     Call::submit("channels:Delegate", vec![encode(channel_id), encode(tower)])
 }
 
-/// Invoices the visit.
+/// Invoices the visit, or replaces an unpaid invoice with a lower one.
 ///
 /// Roles: `practitioner`.
 /// The call submits `channels:Invoice`.

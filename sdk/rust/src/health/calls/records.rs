@@ -284,7 +284,7 @@ pub fn transfer(org: &model::ids::MspId) -> Call<()> {
     Call::submit("records:Transfer", vec![encode(org)])
 }
 
-/// Accepts a patient who wants to move to the caller's hospital.
+/// Accepts a patient who wants to move to the caller's hospital, or repeats a finished move.
 ///
 /// Roles: `hospital-admin`.
 /// The call submits `records:AcceptTransfer`.

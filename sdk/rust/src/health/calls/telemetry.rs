@@ -37,7 +37,7 @@ pub fn erase_batches(link_id: &model::ids::Id) -> Call<()> {
     Call::submit("telemetry:EraseBatches", vec![encode(link_id)])
 }
 
-/// Erases a link's batches on the channels that the caller has left, and returns whether there are such channels.
+/// Erases a link's batches on the channels that the caller has left, and returns false if there are none. It shows the link's id to all members.
 ///
 /// Roles: `patient`.
 /// The call submits `telemetry:EraseFormerBatches`.

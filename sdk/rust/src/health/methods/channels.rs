@@ -84,7 +84,7 @@ impl crate::health::Person {
         self.call(calls::channels::get(id)).await
     }
 
-    /// Invoices the visit.
+    /// Invoices the visit, or replaces an unpaid invoice with a lower one.
     ///
     /// Roles: `practitioner`.
     /// Calls `channels:Invoice`.
