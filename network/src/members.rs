@@ -59,6 +59,13 @@ pub async fn heights<'a>(
     join_all(heights).await.into_iter().flatten().collect()
 }
 
+/// Whether `node` answers that it does not serve `channel`. A node that is only slow does not lack it.
+pub(crate) async fn lacks(session: &Session, node: &NodeEntry, channel: &str) -> bool {
+    let height = tokio::time::timeout(READ, Box::pin(chain::height(session, node, channel))).await;
+    let refusals = [Code::NoBlock.text(), Code::Refused.text()];
+    matches!(height, Ok(Err(failure)) if refusals.contains(&failure.code()))
+}
+
 /// The orderers of `channel` that vote and have a leader.
 pub(crate) async fn voting<'a>(
     session: &'a Session,

@@ -14,7 +14,7 @@ use super::{block_on, waiting};
 use crate::error::Outcome;
 use crate::further_host::own_peer;
 use crate::homes::Main;
-use crate::members::heights;
+use crate::members::{heights, lacks};
 use crate::session::{Session, takes_connections};
 use crate::state::NetworkDir;
 use crate::state::host::newest_kept;
@@ -144,13 +144,13 @@ async fn incomplete_circles(main: Main<'_>, own: &str) -> Outcome<BTreeSet<Strin
     let (file, mut found) = (main.session.file(), BTreeSet::new());
     let running = heights(main.session, file.channel(None)?).await;
     for circle in file.circles(main.name, own) {
-        let serving = heights(main.session, circle).await;
         let listed = founding::Member::all_of(&newest_kept(&circle.genesis_file)?.1);
-        let answers = |peer: &String| {
-            [&running, &serving].map(|all| all.iter().any(|it| it.0.address == *peer))
-        };
-        if listed.iter().flat_map(|it| &it.peers).any(|it| answers(it) == [true, false]) {
-            found.extend(circle.organisations.iter().cloned());
+        for (peer, _) in &running {
+            if listed.iter().any(|it| it.peers.contains(&peer.address))
+                && lacks(main.session, peer, &circle.name).await
+            {
+                found.extend(circle.organisations.iter().cloned());
+            }
         }
     }
     Ok(found)

@@ -15,7 +15,7 @@ fn a_gateway_is_measured_from_its_connection_profile() {
         let report = network.run(&format!("bench {load} {gateway}"));
         assert!(report["committed"].as_u64() > Some(0) && report["errors"] == 0, "{report}");
         assert_eq!(report["cpu_seconds"].as_object().unwrap().len(), 1, "only the client's");
-        assert_eq!(report.get("cpu_ms_per_tx").or(report.get("disk_bytes_per_tx")), None);
+        assert_eq!(report.get("cpu_ms_per_tx").or_else(|| report.get("disk_bytes_per_tx")), None);
     }
     let said = network.attempt(&format!("bench {reads} --arguments KEY {gateway}")).unwrap_err();
     assert!(said.contains("3 of 3 writes of keys failed"), "{said}");
