@@ -54,7 +54,12 @@ async fn remedy(main: Main<'_>, leaving: &[MspId], staying: &[MspId]) -> Outcome
             return Ok(Some(format!("replace a witness of {hospital}, or move its patients")));
         }
     }
-    let (own, mut after) = (&main.reader().await?.organisation, String::new());
+    let (file, preferred) = (main.session.file(), &main.reader().await?.organisation);
+    let members = &file.channel(Some(main.name))?.organisations;
+    let own = std::iter::once(preferred).chain(members).find(|it| file.registrar(it).is_ok());
+    // Every host has a registrar. A single directory without one has registered no patient.
+    let Some(own) = own else { return Ok(None) };
+    let mut after = String::new();
     loop {
         let page = match main.call(own, calls::records::endangered(leaving, &after)).await {
             Err(failure) if failure.code() == NO_SUCH_FUNCTION => return Ok(None),
