@@ -190,7 +190,7 @@ test("an empty search and a 404 delete nothing if the token has lost its scope f
   assert.deepEqual([await names(), await missing()], [["Condition/only", ...ALL], ["Condition"]]);
 });
 
-test("readers are told of a demanded category, and of a 404 for the only resource of a type", async (t) => {
+test("readers are told of a 404 for the only resource of a type, but not of a demanded category", async (t) => {
   const { server, sync, names, missing } = await scene(t);
   server.resources.push(condition("only"));
   await sync();
@@ -199,13 +199,7 @@ test("readers are told of a demanded category, and of a 404 for the only resourc
   server.mischief = (url) =>
     url.pathname.endsWith("/Observation") && !url.searchParams.has("category") ? [400] : undefined;
   await sync();
-  assert.deepEqual(
-    [await names(), await missing()],
-    [
-      ["Condition/only", ...ALL],
-      ["Condition", "Observation"],
-    ],
-  );
+  assert.deepEqual([await names(), await missing()], [["Condition/only", ...ALL], ["Condition"]]);
 });
 
 test("searches take over when $everything fails", async (t) => {

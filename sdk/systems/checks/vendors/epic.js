@@ -97,7 +97,7 @@ export const epic = {
   },
 
   missing: {
-    search: { must: ["Observation", "Procedure", "CareTeam", "CarePlan"], may: ["Practitioner"] },
+    search: { must: ["Observation", "Procedure", "CareTeam"], may: ["Practitioner"] },
     bulk: { must: [], may: ["Practitioner"] },
   },
 };

@@ -67,5 +67,5 @@ export const oracle = {
     },
   },
 
-  missing: { search: { must: ["CarePlan"], may: [] }, bulk: { must: [], may: [] } },
+  missing: { search: { must: [], may: [] }, bulk: { must: [], may: [] } },
 };

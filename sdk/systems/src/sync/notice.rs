@@ -13,7 +13,8 @@ pub(super) const PART: &str = "missing data";
 /// An OperationOutcome with one issue for each cause; none if there is no gap.
 pub(super) fn outcome<'a>(gaps: impl Iterator<Item = &'a Gap>, system: &str) -> Option<Value> {
     let mut by_cause = BTreeMap::<_, BTreeSet<&str>>::new();
-    for gap in gaps {
+    // A demanded category would put a permanent notice on every chart, so only the operator is told.
+    for gap in gaps.filter(|it| it.cause != Cause::Narrowed) {
         let cause =
             if gap.cause == Cause::AttachmentFailed { Cause::Attachment } else { gap.cause };
         by_cause.entry((cause, gap.kind().is_some())).or_default().extend(gap.kind());
@@ -46,10 +47,7 @@ fn sentence(cause: Cause, kinds: &[&str], system: &str) -> String {
         Cause::Failed | Cause::Unreadable | Cause::Skipped => {
             format!("Some {data} could not be read from {source}, {so}.")
         }
-        Cause::Withheld => format!("Some {data} was left out by {source}, {so}."),
-        Cause::Narrowed => format!(
-            "Only the usual categories of {data} can be requested from {source}, so entries in others may be missing."
-        ),
+        Cause::Withheld | Cause::Narrowed => format!("Some {data} was left out by {source}, {so}."),
         Cause::Unassigned => {
             format!("Some {data} in {source} does not say clearly which patient it is about, {so}.")
         }
