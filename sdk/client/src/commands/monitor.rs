@@ -36,7 +36,7 @@ enum Command {
     Accept(By<Of>),
     /// Remove the link between a patient and a device.
     Unlink(By<Of>),
-    /// Permanently erase an unlinked device's batches, except records and batches from before a move (patient).
+    /// Permanently erase an unlinked device's batches, except those stored as records (patient).
     Erase(By<Of>),
     /// List a device link's measurement batches. The samples are stored encrypted in the vault.
     Batches(By<Of>),
