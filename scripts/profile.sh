@@ -17,9 +17,8 @@ if [ ! -x "$merge" ]; then
 fi
 work=$CARECORD_CACHE/profiling
 rm -rf "$work/counts" "$work/network" "$work/homes"
-CARGO_TARGET_DIR=$work/target \
-  RUSTFLAGS="-Cprofile-generate=$work/counts -Cllvm-args=-no-pgo-warn-mismatch" \
-  cargo build --profile dist --locked --target "$host" -p carecord --features jemalloc,s3
+# The counters are inserted before the main optimisations, so this build can leave those out.
+CARGO_TARGET_DIR=$work/target RUSTFLAGS="-Cprofile-generate=$work/counts $(inlining 0 0)" build_for_servers "$host" 0
 carecord=$work/target/$host/dist/carecord
 
 service=

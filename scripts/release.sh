@@ -13,9 +13,9 @@ if [ -f "$record" ]; then
   # Named by its content: a new record must make the compiler work again.
   profile=$CARECORD_CACHE/profile-$(sha256sum "$record" | cut -c 1-16)
   [ -f "$profile" ] || { gzip -dc "$record" > "$profile.part" && mv "$profile.part" "$profile"; }
-  export RUSTFLAGS="${RUSTFLAGS:-} -Cprofile-use=$profile -Cllvm-args=-no-pgo-warn-mismatch"
+  export RUSTFLAGS="${RUSTFLAGS:-} -Cprofile-use=$profile -Cllvm-args=-no-pgo-warn-mismatch $(inlining 50 100)"
 fi
-CARECORD_REVISION=$(revision) cargo build --profile dist --locked --target "$host" -p carecord --features jemalloc,s3
+CARECORD_REVISION=$(revision) build_for_servers "$host" 3
 mkdir -p "$CARECORD_CACHE/dist"
 ln -f "$CARGO_TARGET_DIR/$host/dist/carecord" "$CARECORD_CACHE/dist/carecord"
 scripts/profile-fits.sh "$CARECORD_CACHE/dist/carecord" >&2 || echo "warning: the program is slower than it could be" >&2
