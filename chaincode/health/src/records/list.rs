@@ -28,9 +28,9 @@ use crate::{
 /// Most records that one call looks at; then its page ends, however short.
 pub(super) const SCAN_MAX: usize = 10_000;
 /// Most patients that one call looks at. Each takes several range queries, which a peer limits.
-pub(super) const PATIENTS_MAX: usize = 200;
+const PATIENTS_MAX: usize = 200;
 /// No id comes after it.
-pub(super) const LAST_ID: &str = "ffffffffffffffffffffffffffffffff";
+const LAST_ID: &str = "ffffffffffffffffffffffffffffffff";
 
 /// A reader's way through other people's records, for one page.
 struct Scan {
@@ -124,6 +124,36 @@ pub(super) fn for_me(
         }
     }
     Ok(Page { items: scan.items, next: behind })
+}
+
+/// What one patient adds to a page of [`by_patient`].
+pub(super) struct Visited<T> {
+    pub(super) item: Option<T>,
+    /// Whether the call has now read as much as it may.
+    pub(super) ends_page: bool,
+}
+
+/// A page with at most one item for each patient who has given `reader` a grant.
+pub(super) fn by_patient<T>(
+    context: &mut Context<'_>,
+    reader: &Subject,
+    mut after: String,
+    limit: u32,
+    mut visit: impl FnMut(&mut Context<'_>, Id) -> Result<Visited<T>, ContractError>,
+) -> Result<Page<T>, ContractError> {
+    let (limit, mut items) = (page::limit(limit)?, Vec::new());
+    for _ in 0..PATIENTS_MAX {
+        let Some(patient) = granting_patient(context, reader, &after)? else {
+            return Ok(Page { items, next: String::new() });
+        };
+        after = format!("{patient}~{LAST_ID}");
+        let Visited { item, ends_page } = visit(context, patient)?;
+        items.extend(item);
+        if ends_page || items.len() == limit {
+            break;
+        }
+    }
+    Ok(Page { items, next: after })
 }
 
 fn bookmark(after: &str) -> Result<(&str, &str), ContractError> {

@@ -2,10 +2,10 @@
 
 use carecord_chaincode::{Context, ContractError, codes, json_object};
 
-use super::list::{self, LAST_ID, PATIENTS_MAX, Sight, View};
+use super::list::{self, Sight, View, Visited};
 use crate::{
     audit::{self, Step},
-    consent::{lists::granting_patient, lookup, screening},
+    consent::{lookup, screening},
     error,
     ids::Id,
     model::{Record, RecordStatus},
@@ -105,26 +105,17 @@ pub(super) fn unscreened(
 pub(super) fn withholding(
     context: &mut Context<'_>,
     purpose: Purpose,
-    mut after: String,
+    after: String,
     limit: u32,
 ) -> Result<Page<Id>, ContractError> {
     /// Most charts that one call reads.
     const CHARTS_MAX: usize = 10;
-    let (reader, limit) = (person::caller(context)?, page::limit(limit)?);
-    let (mut items, mut charts) = (Vec::new(), 0);
-    for _ in 0..PATIENTS_MAX {
-        let Some(patient) = granting_patient(context, &reader, &after)? else {
-            return Ok(Page { items, next: String::new() });
-        };
-        after = format!("{patient}~{LAST_ID}");
+    let (reader, mut charts) = (person::caller(context)?, 0);
+    list::by_patient(context, &reader, after, limit, |context, patient| {
         let Screening { enabled, withheld } = get(context, patient.clone(), purpose)?;
         charts += usize::from(enabled);
-        items.extend(withheld.then_some(patient));
-        if items.len() == limit || charts == CHARTS_MAX {
-            break;
-        }
-    }
-    Ok(Page { items, next: after })
+        Ok(Visited { item: withheld.then_some(patient), ends_page: charts == CHARTS_MAX })
+    })
 }
 
 /// `GetScreening(patientId, purpose)`. It gives no count, from which a reader could tell that a record was hidden afterwards.

@@ -10,7 +10,6 @@ use crate::{
         self, Grant, Grantee, NewGrant,
         decision::Facts,
         grant::PERIOD_SECONDS_MAX,
-        lists::granting_patient,
         lookup,
         writing::{may_add, may_write, permitting},
     },
@@ -19,7 +18,7 @@ use crate::{
     model::{Record, Version},
     page::{self, PAGE_MAX, Page},
     person,
-    records::list::{LAST_ID, PATIENTS_MAX, SCAN_MAX},
+    records::list::{SCAN_MAX, Visited, by_patient},
     state_keys::records as keys,
     vocabulary::{Effect, Purpose, Role, Verb},
 };
@@ -57,21 +56,14 @@ pub(super) fn revoke(context: &mut Context<'_>, org: MspId) -> Result<(), Contra
 /// `ListWritable(after, limit)`: the patients who have said that the caller may write; to be at home there is not enough.
 pub(super) fn writable(
     context: &mut Context<'_>,
-    mut after: String,
+    after: String,
     limit: u32,
 ) -> Result<Page<Id>, ContractError> {
-    let (author, limit, mut items) = (person::caller(context)?, page::limit(limit)?, Vec::new());
-    for _ in 0..PATIENTS_MAX {
-        let Some(patient) = granting_patient(context, &author, &after)? else {
-            return Ok(Page { items, next: String::new() });
-        };
-        after = format!("{patient}~{LAST_ID}");
-        items.extend(permitting(context, &author, &patient)?.map(|_| patient));
-        if items.len() == limit {
-            break;
-        }
-    }
-    Ok(Page { items, next: after })
+    let author = person::caller(context)?;
+    by_patient(context, &author, after, limit, |context, patient| {
+        let item = permitting(context, &author, &patient)?.map(|_| patient);
+        Ok(Visited { item, ends_page: false })
+    })
 }
 
 /// `Written(patientId, recordIds)`: what the caller wrote for such a patient and may write again, without the right to read it.

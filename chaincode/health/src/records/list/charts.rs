@@ -3,12 +3,12 @@
 use carecord_chaincode::{Context, ContractError};
 use sha2::{Digest, Sha256};
 
-use super::{LAST_ID, PATIENTS_MAX, SCAN_MAX, Scan, View};
+use super::{SCAN_MAX, Scan, View, Visited, by_patient};
 use crate::{
-    consent::{Grant, Grantee, lists::granting_patient},
+    consent::{Grant, Grantee},
     ids::Id,
     model::Record,
-    page::{self, Page},
+    page::Page,
     person,
     records::ListedChart,
     vocabulary::Purpose,
@@ -20,29 +20,20 @@ const DIGEST_BYTES: usize = 12;
 pub(crate) fn list(
     context: &mut Context<'_>,
     purpose: Purpose,
-    mut after: String,
+    after: String,
     limit: u32,
 ) -> Result<Page<ListedChart>, ContractError> {
-    let (reader, limit) = (person::caller(context)?, page::limit(limit)?);
-    let (mut scan, mut items) = (Scan::new(usize::MAX, usize::MAX), Vec::new());
-    for _ in 0..PATIENTS_MAX {
-        let Some(owner) = granting_patient(context, &reader, &after)? else {
-            return Ok(Page { items, next: String::new() });
-        };
-        after = format!("{owner}~{LAST_ID}");
+    let (reader, mut scan) = (person::caller(context)?, Scan::new(usize::MAX, usize::MAX));
+    by_patient(context, &reader, after, limit, |context, owner| {
         let view = View::of(context, &reader, &owner, purpose)?;
         scan.chart(context, &view, &owner, "")?;
         let is_personal = |it: &&Grant| matches!(it.grantee, Grantee::Subject { .. });
         let grants = Vec::from_iter(view.permits(context.now()).filter(is_personal).cloned());
         let records = std::mem::take(&mut scan.items);
-        if !records.is_empty() || !grants.is_empty() {
-            items.push(listed(owner, &reader.id, &records, grants));
-        }
-        if items.len() == limit || scan.looked_at >= SCAN_MAX {
-            break;
-        }
-    }
-    Ok(Page { items, next: after })
+        let item = (!records.is_empty() || !grants.is_empty())
+            .then(|| listed(owner, &reader.id, &records, grants));
+        Ok(Visited { item, ends_page: scan.looked_at >= SCAN_MAX })
+    })
 }
 
 pub(super) fn listed(

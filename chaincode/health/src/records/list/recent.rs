@@ -7,11 +7,10 @@ use std::collections::BTreeSet;
 
 use carecord_chaincode::{Context, ContractError};
 
-use super::{LAST_ID, PATIENTS_MAX, SCAN_MAX, Scan, View, charts::listed};
+use super::{SCAN_MAX, Scan, View, Visited, by_patient, charts::listed};
 use crate::{
     audit::keys::second,
     closure::AccountLinks,
-    consent::lists::granting_patient,
     ids::Id,
     model::{Record, Version},
     page::{self, Page},
@@ -31,35 +30,33 @@ pub(crate) fn list(
     context: &mut Context<'_>,
     purpose: Purpose,
     since: i64,
-    mut after: String,
+    after: String,
     limit: u32,
 ) -> Result<Page<RecentChart>, ContractError> {
-    let (reader, limit) = (person::caller(context)?, page::limit(limit)?);
-    let (mut scan, mut items) = (Scan::new(usize::MAX, usize::MAX), Vec::new());
-    for _ in 0..PATIENTS_MAX {
-        let Some(owner) = granting_patient(context, &reader, &after)? else {
-            return Ok(Page { items, next: String::new() });
-        };
-        after = format!("{owner}~{LAST_ID}");
+    let (reader, mut scan) = (person::caller(context)?, Scan::new(usize::MAX, usize::MAX));
+    by_patient(context, &reader, after, limit, |context, owner| {
         let view = View::of(context, &reader, &owner, purpose)?;
         let mut first = Scan::new(1, usize::MAX);
         first.chart(context, &view, &owner, "")?;
         scan.looked_at += first.looked_at;
-        if !first.items.is_empty() {
+        let item = if first.items.is_empty() {
+            None
+        } else {
             scan_candidates(context, &mut scan, &view, &owner, since)?;
             let records = stored_since(context, std::mem::take(&mut scan.items), since)?;
-            let added = records.iter().filter(|it| it.created >= since).count() as u64;
-            let revised =
-                records.iter().filter(|it| it.version > 1).map(|it| it.data_key.clone()).collect();
-            let ListedChart { owner, digest, versions_by_others, .. } =
-                listed(owner, &reader.id, &records, Vec::new());
-            items.push(RecentChart { owner, added, revised, digest, versions_by_others });
-        }
-        if items.len() == limit || scan.looked_at >= SCAN_MAX {
-            break;
-        }
-    }
-    Ok(Page { items, next: after })
+            Some(summary(owner, &reader.id, &records, since))
+        };
+        Ok(Visited { item, ends_page: scan.looked_at >= SCAN_MAX })
+    })
+}
+
+fn summary(owner: Id, reader: &Id, records: &[Record], since: i64) -> RecentChart {
+    let added = records.iter().filter(|it| it.created >= since).count() as u64;
+    let revised =
+        records.iter().filter(|it| it.version > 1).map(|it| it.data_key.clone()).collect();
+    let ListedChart { owner, digest, versions_by_others, .. } =
+        listed(owner, reader, records, Vec::new());
+    RecentChart { owner, added, revised, digest, versions_by_others }
 }
 
 /// Scans at least the records that were stored since then, in the order of their ids.

@@ -152,25 +152,7 @@ impl Places {
 
     async fn place_of(&self, record: &Id) -> Outcome<usize> {
         let found = self.in_circles.get_or_try_init(|| self.claimed()).await;
-        match found.map_err(|error| from_sdk(&error))?.get(record) {
-            Some(place) => Ok(*place),
-            None if self.role == Some(Role::Insurer) => {
-                Box::pin(self.place_of_replaced(record)).await
-            }
-            None => Ok(0),
-        }
-    }
-
-    /// A claim names only the record of its latest version. The insurer's list in the circle also has the earlier ones.
-    async fn place_of_replaced(&self, record: &Id) -> Outcome<usize> {
-        for (place, circle) in self.persons.iter().enumerate().skip(1) {
-            let listed =
-                circle.readable(Purpose::Payment).await.map_err(|error| from_sdk(&error))?;
-            if listed.iter().any(|it| it.id == *record) {
-                return Ok(place);
-            }
-        }
-        Ok(0)
+        Ok(found.map_err(|error| from_sdk(&error))?.get(record).copied().unwrap_or(0))
     }
 
     async fn claimed_or_erased(&self, records: &[Id]) -> Result<BTreeMap<Id, usize>, Error> {
@@ -200,6 +182,10 @@ impl Places {
                 // `my_records` would also deliver keys, and so make every command wait for an insurer's vault that hangs.
                 let own = person.all_pages(calls::records::list_mine).await?;
                 found.extend(own.into_iter().map(|record| (record.id, place)));
+            } else if self.role == Some(Role::Insurer) {
+                // A claim names only the record of its latest version. This list also has the earlier ones.
+                let readable = Box::pin(person.readable(Purpose::Payment)).await?;
+                found.extend(readable.into_iter().map(|record| (record.id, place)));
             }
         }
         Ok(found)
