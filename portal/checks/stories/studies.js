@@ -134,6 +134,7 @@ async function untitled(cast) {
   await cast.patient.sees("Study by Research", "published without a description");
   await cast.patient.click("Join study");
   await cast.patient.sees("You have joined the study.");
+  await assert.rejects(cast.as("doctor", "study", "offer", study.id, "--to", "study-patient"), saying(/has, or had/));
 }
 
 async function cohorts({ stage, sdk, as, patient }) {

@@ -196,7 +196,9 @@ async fn offer_place(
     let mut place = given.unwrap_or(0);
     loop {
         let offered = me.change(async |p| p.offer_place(&study.id, patient, place).await).await;
-        let is_taken = offered.as_ref().is_err_and(|it| it.is(refusal::TAKEN));
+        let is_taken = offered
+            .as_ref()
+            .is_err_and(|it| it.is(refusal::TAKEN) && it.pointer() == Some("/place"));
         if !is_taken || given.is_some() || place + 1 >= study.places {
             return offered;
         }

@@ -36,7 +36,7 @@ enum Command {
     Request(By<arranging::Ask>),
     /// List your appointment requests (patient).
     Requests(By<Nothing>),
-    /// Cancel an appointment request, and its visit if that has not started (patient).
+    /// Cancel an appointment request, and its visit until the check-in (patient).
     Cancel(By<Thing>),
     /// Match waiting requests to open slots (administrator).
     Match(By<arranging::Matching>),

@@ -48,8 +48,9 @@ pub(super) fn content(
                 .hint("give a bundle in which the Patient is a separate entry"));
         }
         Err(error) if String::from_utf8_lossy(&bytes).contains("\"resourceType\"") => {
-            return Err(refused(format!("the FHIR data cannot be read: {error}"))
-                .hint("fix the file. FHIR data is never contributed without de-identification"));
+            return Err(refused(format!("the FHIR data cannot be read: {error}")).hint(
+                "fix the file. FHIR data that cannot be read is refused even with --reviewed",
+            ));
         }
         _ if reviewed || is_figures(&bytes) => return Ok(bytes),
         Ok(_) => return Err(unread("the file contains no Patient".to_owned())),
