@@ -54,7 +54,7 @@ export async function emergency(stage, results = 5) {
     "One tablet twice daily",
     `${results} results`,
   );
-  await doctor.misses(/Warfarin|Sertraline|may be incomplete/i);
+  await doctor.misses(/Warfarin|Sertraline|may be incomplete|has limited it/i);
   await doctor.shot("emergency-summary");
   await doctor.go(`#/record/${id}/emergency`);
   assert.match(await doctor.page.locator(".banner").innerText(), /Edith Sample.*30 Jul 1949.*Penicillin/s);
@@ -65,7 +65,16 @@ export async function emergency(stage, results = 5) {
   assert.equal(lines.length, 2);
   assert.match(lines[0], new RegExp(`on-call.*opened ${results + 2} records.*Emergency access`, "s"));
   await patient.shot("home-emergency");
+  await limitedByLabel(owner, doctor);
   return { steps: steps.length, seconds };
+}
+
+async function limitedByLabel(owner, doctor) {
+  await owner.contracts.consent.setEmergency({ mode: "summary", summary: ["ab".repeat(16)] });
+  await doctor.go(`#/emergency/${owner.id}`);
+  await doctor.fill({ situation: { label: "Unconscious or unable to respond" } });
+  await doctor.click("Open the emergency summary");
+  await doctor.sees("The patient has limited it to selected records.");
 }
 
 async function withoutAuthorisation(stage, address) {

@@ -25,3 +25,7 @@ export const given = (keyless) =>
         },
       )
     : t("Access granted.");
+
+/** An exception is not counted, because a reader is not told what a patient withholds. @param {Grant} grant */
+export const isSelection = ({ scope }) =>
+  Boolean(scope.records.length || scope.tags.length || scope.createdFrom || scope.createdUntil);

@@ -147,6 +147,19 @@ describe("patients on two channels", { skip: HOMES && "creates its own home chan
     assert.equal((await all(receiver.contracts.consent.listReferrals)).length, 1);
   });
 
+  test("a verdict on a home channel ends the authorisation on the main channel, also after an interruption", async () => {
+    await net.run("identity", "register", "reviewer", "--organisation", "HospitalA", "--role", "auditor");
+    const [doctor, reviewer] = await Promise.all(["doctor-b", "reviewer"].map((it) => fromFolder(net.dir, it)));
+    for (const isInterrupted of [false, true]) {
+      for (const by of ["registrar-b", "registrar-a"]) await net.run("emergency", "name", "doctor-b", "--as", by);
+      const { grant } = await doctor.consent.breakGlass(records.ann.owner, `curious ${isInterrupted}`);
+      if (isInterrupted) await reviewer.contracts.consent.reviewBreakGlass(grant.id, "unjustified");
+      await reviewer.consent.review(grant.id, "unjustified");
+      await assert.rejects(doctor.consent.breakGlass(records.mum.owner, "curious"), { code: "CR-CC-025" });
+      await assert.rejects(reviewer.consent.review(grant.id, "justified"), { code: "CR-CC-050" });
+    }
+  });
+
   for (const [moved, names] of [
     ["first", ["first", "middle", "last"]],
     ["last", ["middle", "last"]],

@@ -9,6 +9,7 @@ import { accessToShare, storeWraps } from "./keepers.js";
 import { priorityOf } from "./priority.js";
 import { ABSENT, STATE } from "./refusals.js";
 import { declareOnce, grantOnce, referOnce } from "./repeats.js";
+import { review } from "./review.js";
 import { inScope } from "./terms.js";
 
 /** @import { Caller } from "./caller.js" */
@@ -112,6 +113,12 @@ export class Consent {
   breakGlass(patient, reason) {
     return declareOnce(this.#me, patient, reason);
   }
+
+  /**
+   * Records an auditor's verdict on a break-glass access. An unjustified one ends the authorisation on all channels.
+   * @param {string} id @param {"justified" | "unjustified"} outcome
+   */
+  review = (id, outcome) => this.#me.operation((me) => review(me, id, outcome));
 }
 
 /** @param {Caller} me @param {Grant} grant */

@@ -7,6 +7,7 @@ import { accountOf, closureNotice } from "../../closure.js";
 import { h } from "../../dom.js";
 import { editor, entryActions, prepareEditor } from "../../entries/editor.js";
 import { button } from "../../forms.js";
+import { isSelection } from "../../grant.js";
 import { healthOf } from "../../health/load.js";
 import { section, topicLinks } from "../../health/sections.js";
 import { checkAuthors, confirmationsOf } from "../../identity/evidence.js";
@@ -19,7 +20,6 @@ import { bannerOf } from "./banner.js";
 import { studying } from "./studying.js";
 
 /** @import { Health } from "../../health/load.js" */
-/** @import { Grant } from "../../model.js" */
 /** @import { Session } from "../../session.js" */
 
 const MONTH_SECONDS = 30 * 86_400;
@@ -72,10 +72,6 @@ export async function page(me, patient, part = "") {
   const panes = [chart, tools].map((it) => h("div", { class: "stack" }, ...it));
   return { title, banner, wide: true, content: [h("div", { class: "workspace" }, topics, panes)] };
 }
-
-/** An exception is not counted, because a reader is not told what a patient withholds. @param {Grant} grant */
-const isSelection = ({ scope }) =>
-  Boolean(scope.records.length || scope.tags.length || scope.createdFrom || scope.createdUntil);
 
 /** @param {Health} health @param {string} topic */
 async function chartPane(health, topic) {

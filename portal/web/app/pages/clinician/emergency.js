@@ -3,6 +3,7 @@
 import { titleOf } from "../../chart.js";
 import { h } from "../../dom.js";
 import { choice, form, lines } from "../../forms.js";
+import { isSelection } from "../../grant.js";
 import { recordAddress } from "../../health/entry.js";
 import { healthOf } from "../../health/load.js";
 import { section, topicLinks } from "../../health/sections.js";
@@ -38,7 +39,7 @@ export async function page(me, patient, topic = "") {
     return declaration(
       me,
       patient,
-      own.some((it) => !it.scope.records.length),
+      own.some((it) => !isSelection(it)),
     );
   const [health, base] = [await healthOf(me, patient, "ETREAT"), `#/emergency/${patient}`];
   const { title, banner, warnings } = await bannerOf(health, health.records.length > 0);
@@ -57,7 +58,7 @@ export async function page(me, patient, topic = "") {
     t("Emergency access until {moment}. The patient can see everything that you open.", {
       moment: moment(emergency.until),
     }),
-    emergency.scope.records.length > 0 && ` ${t("The patient has limited it to selected records.")}`,
+    isSelection(emergency) && ` ${t("The patient has limited it to selected records.")}`,
   ];
   return { title, banner, wide: true, content: [faint(terms), warnings, ...chart] };
 }

@@ -28,7 +28,7 @@ export async function pendingReviews(me) {
 /** @param {Session} me @param {Emergency} emergency */
 function reviewRow(me, { id, by, org, at, patient }) {
   const decide = (/** @type {"justified" | "unjustified"} */ outcome) => async () => {
-    await me.contracts.consent.reviewBreakGlass(id, outcome);
+    await me.person.consent.review(id, outcome);
     go(t("Your review was saved."));
   };
   const isColleague = org === me.person.org;
