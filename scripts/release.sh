@@ -14,6 +14,8 @@ if [ -f "$record" ]; then
   profile=$CARECORD_CACHE/profile-$(sha256sum "$record" | cut -c 1-16)
   [ -f "$profile" ] || { gzip -dc "$record" > "$profile.part" && mv "$profile.part" "$profile"; }
   export RUSTFLAGS="${RUSTFLAGS:-} -Cprofile-use=$profile -Cllvm-args=-no-pgo-warn-mismatch $(inlining 50 100)"
+  # A few loops have most of the counts. With the default of 99 %, code that runs once per transaction would not be hot.
+  RUSTFLAGS+=" -Cllvm-args=-profile-summary-cutoff-hot=999000"
 fi
 CARECORD_REVISION=$(revision) build_for_servers "$host" 3
 mkdir -p "$CARECORD_CACHE/dist"
