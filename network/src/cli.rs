@@ -191,13 +191,13 @@ pub fn command() -> clap::Command {
 
 /// Reads the command line and runs the command.
 pub fn main() -> ExitCode {
-    let mut command = command();
     if std::env::args_os().len() <= 1 {
         // Nothing was asked for, so nothing went wrong.
-        let _ = command.print_help();
+        let _ = command().print_help();
         return ExitCode::SUCCESS;
     }
-    let matches = command.try_get_matches_from_mut(crate::consortium::sources::command_line());
+    // The tree of commands takes megabytes. Parsing consumes it, so that a node does not keep it.
+    let matches = command().try_get_matches_from(crate::consortium::sources::command_line());
     let host = matches.as_ref().ok().and_then(host::Host::of);
     let permitted = matches.as_ref().map_or(Ok(()), crate::ownership::check);
     let arguments = match matches.and_then(|matches| Arguments::from_arg_matches(&matches)) {
