@@ -14,7 +14,7 @@ use crate::codes::Code;
 use crate::configuring::{self, Change};
 use crate::error::{Failure, Missing, Outcome};
 use crate::output::Output;
-use crate::session::Session;
+use crate::session::{Session, takes_connections};
 use crate::state::{ChannelEntry, UserEntry};
 
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -119,7 +119,9 @@ pub(crate) async fn put_in_force(
         if !named || !is_on(session, channel, organisation) {
             continue;
         }
-        let nodes = configuring::nodes_of(session, channel);
+        // A stopped node gets the block when it catches up. Waiting for it would delay the later channels.
+        let mut nodes = configuring::nodes_of(session, channel);
+        nodes.retain(|it| takes_connections(it));
         let change = Change {
             channel: &channel.name,
             signers: &[admin],

@@ -58,11 +58,11 @@ fn a_revocation_list_is_signed_with_the_passphrase_file_of_the_ca() {
 fn a_channel_without_orderers_does_not_keep_a_revocation_from_later_channels() {
     let network = Running::up("bench.toml");
     network.run("channel create stopped --orderer orderer3");
-    network.run("channel create later --orderer orderer1");
+    network.run("channel create later");
     network.run("network down --node orderer3");
     let configuration = || network.run("channel config get -C later");
     let before = configuration();
-    let failure = network.attempt("cert revoke --user client-a -C stopped -C later").unwrap_err();
+    let failure = network.attempt("cert revoke --user client-a").unwrap_err();
     assert!(failure.contains("Repeat the command for stopped\""), "{failure}");
     assert_ne!(configuration(), before);
 }
