@@ -263,8 +263,11 @@ test("a transaction with a repeated fullUrl is refused", async () => {
 
 test("a Patient that its patient posts again gets the next version", async (t) => {
   await net.run("identity", "register", "zoe", "--organisation", "HospitalA", "--role", "patient");
-  const own = await api(net, "zoe");
-  t.after(() => own.kill());
-  const post = async (gender) => (await own.call("Patient", { body: { resourceType: "Patient", gender } })).json;
-  assert.deepEqual([(await post("male")).meta.versionId, (await post("female")).meta.versionId], ["1", "2"]);
+  // Alice's chart also has a clinician's Patient.
+  for (const patient of ["zoe", "alice"]) {
+    const own = await api(net, patient);
+    t.after(() => own.kill());
+    const post = async (gender) => (await own.call("Patient", { body: { resourceType: "Patient", gender } })).json;
+    assert.deepEqual([(await post("male")).meta.versionId, (await post("female")).meta.versionId], ["1", "2"]);
+  }
 });

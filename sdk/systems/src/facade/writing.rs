@@ -154,11 +154,12 @@ impl Facade {
         Ok(stored.map(|_| items)?)
     }
 
-    /// The version of the Patient that was written through this API, or 0. A new Patient gets the same id, and so continues its versions.
+    /// The highest version of the Patient that was written through this API, or 0. A new Patient gets the same id, and so continues its versions.
     async fn version_of_patient(&self, patient: &Id) -> Answer<u64> {
         let chart = self.shelf.reading(Access::User).chart(Some(patient.clone()), &[]).await?;
-        let item = chart.items.get(&format!("Patient/{patient}")).filter(|it| it.is_native);
-        Ok(item.and_then(|it| it.version().parse().ok()).unwrap_or(0))
+        let all = chart.registrations.iter().chain(&chart.older);
+        let written = all.filter(|it| it.is_native && it.value["resourceType"] == "Patient");
+        Ok(written.filter_map(|it| it.version().parse().ok()).max().unwrap_or(0))
     }
 
     /// The one patient of new resources; a Patient among them is admitted.
