@@ -35,20 +35,20 @@ impl Tx {
         match self {
             Self::Submit(call) => call.submit(false, output).await,
             Self::Evaluate(call) => call.evaluate(output).await,
-            Self::Show(wanted) => {
-                let wanted = wanted.on_its_channel().await?;
-                wanted.chain.placed(show(&wanted, output).await)
+            Self::Show(mut wanted) => {
+                let shown = show(&mut wanted, output).await;
+                wanted.chain.placed(shown)
             }
-            Self::Explain(wanted) => {
-                let wanted = wanted.on_its_channel().await?;
-                wanted.chain.placed(explain::explain(&wanted, output).await)
+            Self::Explain(mut wanted) => {
+                let explained = explain::explain(&mut wanted, output).await;
+                wanted.chain.placed(explained)
             }
         }
     }
 }
 
-async fn show(wanted: &Wanted, output: Output) -> Outcome<()> {
-    let Found { block, position, summary, raw, .. } = wanted.find(&wanted.chain.open()?).await?;
+async fn show(wanted: &mut Wanted, output: Output) -> Outcome<()> {
+    let Found { block, position, summary, raw, .. } = wanted.locate(&wanted.chain.open()?).await?;
     let value = json!({
         "schema": "carecord.tx/v1", "tx_id": summary.tx_id, "block": block, "position": position,
         "validation_code": summary.validation_code, "kind": summary.kind,

@@ -57,12 +57,12 @@ struct Visit {
     passage: Passage,
 }
 
-pub(super) async fn explain(wanted: &Wanted, output: Output) -> Outcome<()> {
+pub(super) async fn explain(wanted: &mut Wanted, output: Output) -> Outcome<()> {
     let session = wanted.chain.open()?;
+    let found = wanted.locate(&session).await;
     let channel = session.file().channel(wanted.chain.channel.as_deref())?;
     let nodes = configuring::nodes_of(&session, channel);
-    let (found, (stages, unasked)) =
-        tokio::join!(wanted.find(&session), stages(&nodes, &wanted.tx_id));
+    let (stages, unasked) = stages(&nodes, &wanted.tx_id).await;
     let found = found.map_err(|failure| last_seen(failure, &stages))?;
     let (cause, policy) = tokio::join!(cause(&found), policy(wanted, &session, &found));
     let opened =

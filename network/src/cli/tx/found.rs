@@ -43,23 +43,24 @@ pub(super) struct Found {
 }
 
 impl Wanted {
-    /// Without `--channel`, chooses the directory's channel that has the transaction, if any has.
-    pub(super) async fn on_its_channel(self) -> Outcome<Self> {
-        let session = &self.chain.open()?;
+    /// Without `--channel`, searches all of the directory's channels, and chooses the one that has the transaction.
+    pub(super) async fn locate(&mut self, session: &Session) -> Outcome<Found> {
         let channels = &session.file().channels;
-        if self.chain.channel.is_some() || channels.len() < 2 {
-            return Ok(self);
+        if self.chain.channel.is_none() && channels.len() > 1 {
+            let searches = channels.iter().map(|channel| {
+                let mut there = self.clone();
+                there.chain.channel = Some(channel.name.clone());
+                Box::pin(async move { there.find(session).await.map(|found| (there, found)) })
+            });
+            if let Ok(((there, found), _)) = futures::future::select_ok(searches).await {
+                *self = there;
+                return Ok(found);
+            }
         }
-        let searches = channels.iter().map(|channel| {
-            let mut there = self.clone();
-            there.chain.channel = Some(channel.name.clone());
-            Box::pin(async move { there.find(session).await.map(|_| there) })
-        });
-        let found = futures::future::select_ok(searches).await.map(|(there, _)| there);
-        Ok(found.unwrap_or(self))
+        self.find(session).await
     }
 
-    pub(super) async fn find(&self, session: &Session) -> Outcome<Found> {
+    async fn find(&self, session: &Session) -> Outcome<Found> {
         let (channel, tx_id) = (self.chain.channel(session)?, &self.tx_id);
         let network = self.network(session).await?;
         if let Some(name) = &self.user

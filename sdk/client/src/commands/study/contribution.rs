@@ -68,7 +68,7 @@ pub(super) fn content(
     };
     let whose = Whose::of_patient(&files[0].document, chart.patient);
     if let Some(warning) = named_patient::check(me, &whose, patient)? {
-        me.note(warning);
+        me.output.warning(warning);
     }
     left_out.iter().for_each(|one| me.note(&format!("left out: {one}")));
     let secret = Wallet::study_secret(&me.user, patient)?;
