@@ -51,6 +51,12 @@ pub(super) const CHECKS: &[Check] = &[
         work: |it| Box::pin(upgrade::check(it, "hosts-upgrade-oldest", crate::checkout::RELEASED)),
     },
     Check {
+        name: "hosts-upgrade-latest",
+        group: "hosts",
+        goal: "The same from 0.3.0 (6a5fa75)",
+        work: |it| Box::pin(upgrade::check(it, "hosts-upgrade-latest", super::released::LATEST)),
+    },
+    Check {
         name: "package-deb",
         group: "hosts",
         goal: "The package has no `lintian` errors, installs with CA roots on a clean Debian and runs `carecord demo`, and its units pass `systemd-analyze verify`",

@@ -46,7 +46,7 @@ pub(super) const CHECKS: &[Check] = &[
         name: "released-recipes",
         group: "promises",
         goal: "The shell recipes in the manual of 0.3.0 (6a5fa75) run as written with this program",
-        work: |context| Box::pin(recipes::run_released(context, "6a5fa75")),
+        work: |context| Box::pin(recipes::run_released(context, super::released::LATEST)),
     },
 ];
 
