@@ -168,8 +168,9 @@ impl Calls {
                 metrics.messages_received.with_label_values(&method.labels()).inc_by(begun);
             }
         });
+        let turn = (!sends_stream(path)).then(|| share.turns.next());
         let request =
-            request.map(|body| Body::new(Question::new(body, terms, allowance, on_messages)));
+            request.map(|body| Body::new(Question::new(body, terms, allowance, on_messages, turn)));
         self.pass_on(request, meter, place).await
     }
 

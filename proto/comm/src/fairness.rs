@@ -12,7 +12,10 @@ use std::{
 
 use tokio::{sync::Notify, time::Instant};
 
-use crate::{Limits, inbound::ConnectionInbound, limits::CONNECTION_SHARE_DIVISOR, places::Places};
+use crate::{
+    Limits, inbound::ConnectionInbound, limits::CONNECTION_SHARE_DIVISOR, places::Places,
+    turns::Turns,
+};
 
 /// Counts the open connections of each address.
 pub(crate) struct Addresses {
@@ -34,6 +37,7 @@ pub(crate) struct ConnectionShare {
     pub(crate) address: IpAddr,
     pub(crate) activity: Arc<Activity>,
     pub(crate) inbound: ConnectionInbound,
+    pub(crate) turns: Turns,
 }
 
 /// Whether a connection has open calls, since when it has none, and whether it is to be cut.
@@ -107,7 +111,7 @@ impl ConnectionShare {
         let services = limits.calls_per_service.iter().map(share).collect();
         let inbound = ConnectionInbound::default();
         let held = Places::new("", limits.calls_per_connection as usize / CONNECTION_SHARE_DIVISOR);
-        Self { services, held, address, activity, inbound }
+        Self { services, held, address, activity, inbound, turns: Turns::new() }
     }
 }
 

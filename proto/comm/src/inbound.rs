@@ -24,6 +24,7 @@ use crate::limits::{
     REFUSED_WAIT, SERVER_INBOUND_BYTES, UNCOUNTED_MESSAGE_BYTES,
 };
 use crate::messages::{MessageCounter, Piece};
+use crate::turns::Turn;
 
 /// Methods that are asked for blocks with a few bytes.
 const SEEKS: [&str; 3] =
@@ -67,6 +68,8 @@ pub(crate) struct Question<F> {
     room: Option<Room>,
     /// A piece that waits until there is room for the message that begins in it.
     waiting: Option<(Wait, Frame<Bytes>)>,
+    /// A handler starts when it has read its request to the end, so the end waits for this.
+    turn: Option<Turn>,
 }
 
 /// Reads to its end a request that is turned away. HTTP/2 takes data for a call that has ended as an error, and ends a connection
@@ -150,11 +153,12 @@ impl<F: Fn(u64)> Question<F> {
         terms: Terms,
         allowance: Allowance,
         on_messages: Option<F>,
+        turn: Option<Turn>,
     ) -> Self {
         let deadline = (!terms.is_stream).then(|| Box::pin(tokio::time::sleep(terms.timeout)));
         let messages = MessageCounter::default();
         let (room, waiting) = (None, None);
-        Self { body, terms, allowance, on_messages, messages, deadline, room, waiting }
+        Self { body, terms, allowance, on_messages, messages, deadline, room, waiting, turn }
     }
 
     /// Looks at a piece before it is passed on; gives it back if its message has to wait for room.
@@ -219,6 +223,11 @@ impl<F: Fn(u64)> Question<F> {
                 return Poll::Ready(frame.map(Ok));
             }
             let Some(frame) = ready!(Pin::new(&mut self.body).poll_frame(cx)) else {
+                self.deadline = None;
+                if let Some(turn) = &mut self.turn {
+                    ready!(turn.as_mut().poll(cx));
+                    self.turn = None;
+                }
                 return Poll::Ready(None);
             };
             match frame.map(|frame| self.look_at(frame)) {

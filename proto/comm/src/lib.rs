@@ -24,6 +24,7 @@ mod refusals;
 mod server;
 pub mod status;
 pub mod tls;
+mod turns;
 
 #[allow(missing_docs, unreachable_pub, clippy::all, rustdoc::all)]
 mod generated {
