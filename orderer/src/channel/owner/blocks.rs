@@ -40,7 +40,12 @@ impl Owner<'_> {
         self.start.shared.log.keep_newest(number, encoded);
         self.publish(number);
         let header = block.header.as_ref().map(header_bytes).unwrap_or_default();
-        let pause = self.pacer.on_commit(&header, &self.start.host.busy, Instant::now());
+        let pause = self.pacer.on_commit(
+            &header,
+            envelopes(block).len(),
+            &self.start.host.busy,
+            Instant::now(),
+        );
         self.start.core.set_cut_pause(pause);
         if stages::are_followed() {
             let opened = |raw| Opened::open(&open_envelope(raw).ok()?).ok();
