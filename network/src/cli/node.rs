@@ -16,8 +16,11 @@ use crate::output::Output;
 
 /// Settings of the allocator, which RocksDB uses too: all threads share one arena, and what is free goes back to the system
 /// after a second, by a thread of its own, as a node at rest calls for nothing that would see to it.
-const ALLOCATOR: (&str, &str) =
-    ("MALLOC_CONF", "narenas:1,dirty_decay_ms:1000,muzzy_decay_ms:0,background_thread:true");
+/// Threads cache only small allocations, so that the buffers of a burst are returned too.
+const ALLOCATOR: (&str, &str) = (
+    "MALLOC_CONF",
+    "narenas:1,dirty_decay_ms:1000,muzzy_decay_ms:0,background_thread:true,tcache_max:4096",
+);
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Node {

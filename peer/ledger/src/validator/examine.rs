@@ -172,7 +172,7 @@ impl Examiner<'_> {
     fn endorsers(&self, payload: &Bytes, endorsements: &[Endorsement]) -> Vec<Arc<Identity>> {
         let read = |Endorsement { endorser, signature }: &Endorsement| {
             let identity = self.bundle.msps().identity(endorser).ok()?;
-            Some((identity, signature.clone(), self.own.contains(payload, endorser, signature)))
+            Some((identity, signature.clone(), self.own.take(payload, endorser, signature)))
         };
         let all = Vec::from_iter(endorsements.iter().filter_map(read));
         let others = all.iter().filter(|(_, _, is_own)| !is_own).take(TOGETHER_MAX);

@@ -21,7 +21,8 @@ pub struct OwnEndorsements {
 #[derive(Debug, Default)]
 struct Known {
     by_signature: HashMap<Bytes, Signed>,
-    order: VecDeque<Bytes>,
+    /// The signatures with their sizes, oldest first. One that was taken still counts, which bounds this queue.
+    order: VecDeque<(Bytes, usize)>,
     bytes: usize,
 }
 
@@ -37,11 +38,11 @@ impl OwnEndorsements {
     pub fn note(&self, response_payload: Bytes, endorser: Bytes, signature: Bytes) {
         let signed = Signed { response_payload, endorser };
         let mut known = self.known.lock();
-        known.bytes += signed.size();
+        let size = signed.size();
         // Some keys sign the same bytes always the same way.
-        match known.by_signature.insert(signature.clone(), signed) {
-            Some(before) => known.bytes -= before.size(),
-            None => known.order.push_back(signature),
+        if known.by_signature.insert(signature.clone(), signed).is_none() {
+            known.bytes += size;
+            known.order.push_back((signature, size));
         }
         known.forget_oldest();
     }
@@ -52,14 +53,26 @@ impl OwnEndorsements {
             Signed { response_payload: response_payload.clone(), endorser: endorser.clone() };
         self.known.lock().by_signature.get(signature) == Some(&signed)
     }
+
+    /// Like [`Self::contains`], and frees the memory. A transaction is normally validated only once.
+    pub(crate) fn take(
+        &self,
+        response_payload: &Bytes,
+        endorser: &Bytes,
+        signature: &Bytes,
+    ) -> bool {
+        self.contains(response_payload, endorser, signature)
+            && self.known.lock().by_signature.remove(signature).is_some()
+    }
 }
 
 impl Known {
     fn forget_oldest(&mut self) {
         while self.bytes > BYTES_MAX
-            && let Some(oldest) = self.order.pop_front()
+            && let Some((oldest, size)) = self.order.pop_front()
         {
-            self.bytes -= self.by_signature.remove(&oldest).map_or(0, |signed| signed.size());
+            self.bytes -= size;
+            self.by_signature.remove(&oldest);
         }
     }
 }
@@ -92,6 +105,14 @@ mod tests {
         {
             assert!(!contains(payload, endorser, signature));
         }
+    }
+
+    #[test]
+    fn an_endorsement_is_taken_once_and_only_by_its_exact_triple() {
+        let own = OwnEndorsements::default();
+        own.note(bytes("answer"), bytes("me"), bytes("sig"));
+        let take = |payload| own.take(&bytes(payload), &bytes("me"), &bytes("sig"));
+        assert_eq!(["other", "answer", "answer"].map(take), [false, true, false]);
     }
 
     #[test]
