@@ -13,8 +13,9 @@ use super::format::PLAIN_LEN_MAX;
 const LEVEL: i32 = 1;
 /// Shorter records are stored as they are.
 const PLAIN_LEN_MIN: usize = 256;
-/// A record that is longer than a dictionary repeats itself enough, and uses none.
 const DICTIONARY_BYTES: usize = 32 << 10;
+/// A longer record repeats itself enough. It neither uses a dictionary nor carries one.
+const SHARING_BYTES_MAX: usize = 1 << 20;
 /// Stored bytes after which the first dictionary of a segment is made. The distance then doubles, up to the second value.
 const DICTIONARY_DISTANCE: [usize; 2] = [16 << 10, 512 << 10];
 /// The mode and its number.
@@ -41,7 +42,7 @@ pub(super) struct Compressor {
     recent: Vec<u8>,
     /// The current dictionary, with the offset of its carrier.
     dictionary: Option<(u64, Vec<u8>)>,
-    /// Stored bytes of small records since the last dictionary, and between the last two.
+    /// Stored bytes of the records that share dictionaries, since the last dictionary, and between the last two.
     since: usize,
     distance: usize,
 }
@@ -53,7 +54,7 @@ impl Compressor {
             return None;
         }
         let is_shorter = |stored: &Vec<u8>| stored.len() < body.len();
-        if body.len() > DICTIONARY_BYTES {
+        if body.len() > SHARING_BYTES_MAX {
             return encode(Mode::Alone, body, &[]).filter(is_shorter);
         }
         let [first, longest] = DICTIONARY_DISTANCE;
@@ -72,17 +73,28 @@ impl Compressor {
     }
 
     fn carrier(&mut self, offset: u64, body: &[u8]) -> Option<Vec<u8>> {
-        // The zero keeps zstd from taking a record's bytes for the header of a trained dictionary.
-        let dictionary = [&[0], &self.recent[..]].concat();
-        let mode = Mode::Carrier(dictionary.len() as u64);
-        let stored = encode(mode, &[&dictionary, body].concat(), &[])?;
+        let (dictionary, stored) = encode_carrier(&self.recent, body)?;
         self.dictionary = Some((offset, dictionary));
         self.distance = std::mem::take(&mut self.since);
         Some(stored)
     }
 }
 
+/// The new dictionary, and the stored form. A large record offers its own beginning, which takes no extra space.
+fn encode_carrier(recent: &[u8], body: &[u8]) -> Option<(Vec<u8>, Vec<u8>)> {
+    let content = if body.len() > DICTIONARY_BYTES { &body[..DICTIONARY_BYTES] } else { recent };
+    // The zero keeps zstd from taking a record's bytes for the header of a trained dictionary.
+    let dictionary = [&[0], content].concat();
+    let stored =
+        encode(Mode::Carrier(dictionary.len() as u64), &[&dictionary, body].concat(), &[])?;
+    Some((dictionary, stored))
+}
+
+/// Repairs of stored logs depend on this rule, so it must not change.
 fn remember(recent: &mut Vec<u8>, body: &[u8]) {
+    if !(PLAIN_LEN_MIN..=DICTIONARY_BYTES).contains(&body.len()) {
+        return;
+    }
     recent.drain(..(recent.len() + body.len()).saturating_sub(DICTIONARY_BYTES));
     recent.extend_from_slice(body);
 }
@@ -97,9 +109,7 @@ pub(super) struct History {
 impl History {
     /// Takes the next record, with its offset and dictionary if it carries one.
     pub(super) fn push(&mut self, body: &[u8], carried: Option<(u64, Vec<u8>)>) {
-        if (PLAIN_LEN_MIN..=DICTIONARY_BYTES).contains(&body.len()) {
-            remember(&mut self.recent, body);
-        }
+        remember(&mut self.recent, body);
         if carried.is_some() {
             self.dictionary = carried;
         }
@@ -112,7 +122,7 @@ impl History {
         if !(PLAIN_LEN_MIN..=PLAIN_LEN_MAX).contains(&body.len()) {
             return vec![None];
         }
-        let dependent = self.dictionary.as_ref().filter(|_| body.len() <= DICTIONARY_BYTES);
+        let dependent = self.dictionary.as_ref().filter(|_| body.len() <= SHARING_BYTES_MAX);
         let dependent = dependent.and_then(|(at, it)| encode(Mode::Dependent(*at), body, it));
         let shorter = dependent
             .into_iter()
@@ -125,7 +135,7 @@ impl History {
         };
         let carriers = stated.into_iter().chain([self.recent.len()]).filter_map(|length| {
             let recent = self.recent.get(self.recent.len().checked_sub(length)?..)?;
-            encode(Mode::Carrier(length as u64 + 1), &[&[0], recent, body].concat(), &[])
+            encode_carrier(recent, body).map(|(_, stored)| stored)
         });
         shorter.map(Some).chain([None]).chain(carriers.map(Some)).collect()
     }
@@ -178,6 +188,7 @@ impl<'a> Compressed<'a> {
         let mut plain = Vec::with_capacity(carried + self.plain_len);
         DCtx::try_create()?.decompress_using_dict(&mut plain, self.frame, dictionary).ok()?;
         let mut plain = (plain.len() == carried + self.plain_len).then(|| Bytes::from(plain))?;
-        Some((plain.split_to(carried), plain))
+        // A copy, because a cached dictionary would otherwise keep the whole record in memory.
+        Some((Bytes::copy_from_slice(&plain.split_to(carried)), plain))
     }
 }

@@ -53,12 +53,17 @@ impl Damage {
                     return Ok(Some([patch.as_slice(), record].concat()));
                 }
             }
-            let Some(likeliest) = records.first().filter(|_| segment.record_head(offset).is_err())
-            else {
+            // A lost sector usually leaves the end of a long record, which shows its form.
+            let ends_alike = |record: &&Vec<u8>| {
+                let tail = record.len() - HEAD;
+                segment.read(offset + tail as u64, HEAD).is_ok_and(|it| it == record[tail..])
+            };
+            let likeliest = records.iter().find(ends_alike).or(records.first());
+            let Some(likeliest) = likeliest.filter(|_| segment.record_head(offset).is_err()) else {
                 break;
             };
             patch.extend_from_slice(likeliest);
-            history.push(&block, None);
+            history.push(&block, carried(likeliest, &block).map(|it| (offset, it)));
             if self.offset + patch.len() as u64 == segment.synced_len() {
                 return Ok(Some(patch));
             }
@@ -105,4 +110,10 @@ fn record(number: u64, block: &[u8], compressed: Option<&[u8]>) -> Vec<u8> {
     let (body, plain_len) = compressed.map_or((block, 0), |it| (it, block.len() as u32));
     let head = RecordHead { plain_len, ..RecordHead::new(KIND_BLOCK, number, 0, body) };
     [&head.encode(), body].concat()
+}
+
+/// The dictionary in a record that was made of `block`, if it carries one.
+fn carried(record: &[u8], block: &[u8]) -> Option<Vec<u8>> {
+    let compressed = Compressed::parse(&record[HEAD..], block.len().try_into().ok()?);
+    Some(compressed.filter(Compressed::is_carrier)?.expand(&[])?.0.to_vec())
 }

@@ -95,6 +95,35 @@ fn a_lost_sector_is_restored_but_never_with_other_blocks() {
 }
 
 #[test]
+fn large_blocks_share_dictionaries_and_survive_the_loss_of_any_sector() {
+    const SECTOR: usize = 2_048;
+    let noise = |seed: u64| (0..128).flat_map(move |it| Sha256::digest(format!("{seed} {it}")));
+    // 4 KiB that all blocks repeat, and 4 KiB of its own.
+    let large =
+        |number| Vec::from_iter(noise(u64::MAX).cycle().take(40 << 10).chain(noise(number)));
+    let blocks = Vec::from_iter((0..24).map(large));
+    let dir = tempfile::tempdir().unwrap();
+    // The blocks after the restart use no dictionary, like all large blocks of 0.3.0.
+    for numbers in [0..22, 22..24] {
+        let mut log = BlockLog::open(Disk::open(dir.path()).unwrap(), Options::new(LABEL)).unwrap();
+        numbers.for_each(|it| log.append(it, &blocks[it as usize]).unwrap());
+        log.sync().unwrap();
+    }
+    let path = dir.path().join("00000000000000000000.log");
+    let intact = fs::read(&path).unwrap();
+    assert!(intact.len() < blocks.len() * (6 << 10), "{} bytes", intact.len());
+    for at in (SECTOR..intact.len() - SECTOR).step_by(SECTOR) {
+        let mut bytes = intact.clone();
+        bytes[at..at + SECTOR].fill(0);
+        fs::write(&path, bytes).unwrap();
+        while let Some(damage) = first_damage(dir.path()) {
+            assert!(damage.mend(|it| blocks.get(it as usize).cloned()).unwrap(), "at {at}");
+        }
+        assert!(fs::read(&path).unwrap() == intact, "at {at}");
+    }
+}
+
+#[test]
 fn a_log_that_is_cut_at_its_damage_opens_with_all_that_came_before() {
     for at in [5, 40, 50_000] {
         let dir = tempfile::tempdir().unwrap();
