@@ -58,7 +58,7 @@ impl Damage {
                 let tail = record.len() - HEAD;
                 segment.read(offset + tail as u64, HEAD).is_ok_and(|it| it == record[tail..])
             };
-            let likeliest = records.iter().find(ends_alike).or(records.first());
+            let likeliest = records.iter().find(ends_alike).or_else(|| records.first());
             let Some(likeliest) = likeliest.filter(|_| segment.record_head(offset).is_err()) else {
                 break;
             };
