@@ -50,7 +50,7 @@ pub use consenter::exchange;
 pub(crate) use consenter::{
     administrators as ordering_administrators, healthy as wait_for_orderers,
 };
-pub(crate) use crl::{inherit_crls, put_in_force, refresh_crls};
+pub(crate) use crl::{InForce, inherit_crls, put_in_force, refresh_crls};
 pub use files::signing;
 pub use holder::Holder;
 pub use host::propose;

@@ -1,5 +1,6 @@
 //! Keeps an organisation's CRLs in its channels' configurations.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
 
@@ -103,17 +104,38 @@ async fn lists_on(
     root.map_or(Ok(Vec::new()), |it| configuring::lists(it, &admin.organisation))
 }
 
+/// Where a revocation list has taken effect.
+#[derive(Default)]
+pub(crate) struct InForce {
+    /// Each channel, with the block from which the list applies.
+    pub(crate) channels: Vec<(String, u64)>,
+    /// The nodes of those channels that accepted no connection.
+    pub(crate) stopped_nodes: Vec<String>,
+}
+
+impl InForce {
+    pub(crate) fn warn_of_stopped_nodes(&self, output: Output) {
+        if !self.stopped_nodes.is_empty() {
+            output.warning(&format!(
+                "these nodes are stopped, and apply the revocation only after they have caught up: {}",
+                self.stopped_nodes.join(", ")
+            ));
+        }
+    }
+}
+
 /// Puts a revocation list into the channels of the administrator's organisation: those in `only`, or all if it is empty.
 ///
-/// Returns each channel with the block from which the list is in force. A channel that fails does not keep it from the others.
+/// A channel that fails does not keep it from the others.
 pub(crate) async fn put_in_force(
     session: &Session,
     admin: &UserEntry,
     only: &[String],
     list: impl Fn(&ConfigGroup) -> Outcome<Bytes>,
-) -> Outcome<Vec<(String, u64)>> {
+) -> Outcome<InForce> {
     let (organisation, mut done) = (&admin.organisation, Vec::new());
     let (mut first_failure, mut missed) = (None, Vec::new());
+    let mut is_running = BTreeMap::new();
     for channel in &session.file().channels {
         let named = only.is_empty() || only.contains(&channel.name);
         if !named || !is_on(session, channel, organisation) {
@@ -121,7 +143,9 @@ pub(crate) async fn put_in_force(
         }
         // A stopped node gets the block when it catches up. Waiting for it would delay the later channels.
         let mut nodes = configuring::nodes_of(session, channel);
-        nodes.retain(|it| takes_connections(it));
+        nodes.retain(|it| {
+            *is_running.entry(it.name.clone()).or_insert_with(|| takes_connections(it))
+        });
         let change = Change {
             channel: &channel.name,
             signers: &[admin],
@@ -155,7 +179,8 @@ pub(crate) async fn put_in_force(
         let cause = "the organisation is on none of these channels";
         return Err(Failure::missing(Missing::Member, cause).at(organisation));
     }
-    Ok(done)
+    is_running.retain(|_, is_running| !*is_running);
+    Ok(InForce { channels: done, stopped_nodes: is_running.into_keys().collect() })
 }
 
 /// An administrator whose list revokes them cannot see it into force; this command has no `--force` for it.

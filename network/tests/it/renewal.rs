@@ -65,4 +65,7 @@ fn a_channel_without_orderers_does_not_keep_a_revocation_from_later_channels() {
     let failure = network.attempt("cert revoke --user client-a").unwrap_err();
     assert!(failure.contains("Repeat the command for stopped\""), "{failure}");
     assert_ne!(configuration(), before);
+
+    let revoked = network.run("cert revoke --user client-b -C later");
+    assert_eq!(revoked["stopped_nodes"], serde_json::json!(["orderer3"]));
 }

@@ -70,13 +70,17 @@ impl Revoke {
         }
         renewal::mark_revoked(&session, &admin.organisation).await?;
         let rows: Vec<_> = done
+            .channels
             .iter()
             .map(|(channel, block)| json!({"channel": channel, "block": block}))
             .collect();
-        output.result(&json!({"schema": "carecord.revoked/v1", "channels": rows}), || {
-            let rows = done.iter().map(|(channel, block)| [channel.clone(), block.to_string()]);
+        let value = json!({"schema": "carecord.revoked/v1", "channels": rows, "stopped_nodes": done.stopped_nodes});
+        output.result(&value, || {
+            let rows =
+                done.channels.iter().map(|(channel, block)| [channel.clone(), block.to_string()]);
             table(["CHANNEL", "IN FORCE FROM BLOCK"], rows)
         });
+        done.warn_of_stopped_nodes(output);
         if !users.is_empty() {
             crate::catch_up::warn_of_unknown_certificates(&self.folder.dir, output);
         }

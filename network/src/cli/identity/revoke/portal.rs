@@ -10,7 +10,7 @@ use crate::clock::now_unix_s;
 use crate::error::Outcome;
 use crate::output::{Output, table};
 use crate::portals::PortalAccount;
-use crate::renewal::put_in_force;
+use crate::renewal::{InForce, put_in_force};
 use crate::session::Session;
 use crate::state::replace_file;
 use crate::{configuring, renewal};
@@ -34,7 +34,7 @@ pub(super) async fn revoke(
         false => (account.close()?, configuring::UNSPECIFIED, "is closed"),
     };
     let newest = RefCell::new(Bytes::new());
-    let mut channels = Vec::new();
+    let mut done = InForce::default();
     // An applicant whom nobody has admitted has no certificate.
     if !certificates.is_empty() {
         let updating = put_in_force(session, admin, &[], |root| {
@@ -49,10 +49,11 @@ pub(super) async fn revoke(
             newest.replace(list.clone());
             Ok(list)
         });
-        channels = Box::pin(updating).await.map_err(|failure| {
+        done = Box::pin(updating).await.map_err(|failure| {
             failure.hint(format!("the portal account {state}, but a channel may still accept its certificate; repeat the command"))
         })?;
     }
+    let channels = &done.channels;
     let crl_file = crl_file.filter(|_| !channels.is_empty());
     crl_file.map(|path| replace_file(path, &newest.borrow())).transpose()?;
     let value = json!({
@@ -61,6 +62,7 @@ pub(super) async fn revoke(
         "crl_file": crl_file,
         "portal": organisation,
         "channels": Vec::from_iter(channels.iter().map(|(channel, block)| json!({"channel": channel, "block": block}))),
+        "stopped_nodes": done.stopped_nodes,
     });
     output.result(&value, || {
         let rows = channels.iter().map(|(channel, block)| [channel.clone(), block.to_string()]);
@@ -70,5 +72,6 @@ pub(super) async fn revoke(
             table(["CHANNEL", "IN FORCE FROM BLOCK"], rows)
         )
     });
+    done.warn_of_stopped_nodes(output);
     Ok(())
 }
