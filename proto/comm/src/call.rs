@@ -161,14 +161,15 @@ impl Calls {
             .as_ref()
             .filter(|meter| meter.method.is_stream)
             .map(|meter| (meter.metrics.clone(), Arc::clone(&meter.method)));
-        let terms = Terms::of(path, sends_stream(path), self.request_timeout);
+        let is_stream = sends_stream(path);
+        let terms = Terms::of(path, is_stream, self.request_timeout);
         let allowance = self.inbound.of(&share.inbound);
         let on_messages = counted.map(|(metrics, method)| {
             move |begun| {
                 metrics.messages_received.with_label_values(&method.labels()).inc_by(begun);
             }
         });
-        let turn = (!sends_stream(path)).then(|| share.turns.next());
+        let turn = (!is_stream).then(|| share.turns.next());
         let request =
             request.map(|body| Body::new(Question::new(body, terms, allowance, on_messages, turn)));
         self.pass_on(request, meter, place).await

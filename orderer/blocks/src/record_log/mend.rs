@@ -63,7 +63,7 @@ impl Damage {
                 break;
             };
             patch.extend_from_slice(likeliest);
-            history.push(&block, carried(likeliest, &block).map(|it| (offset, it)));
+            history.push(&block, carried(offset, &likeliest[HEAD..], &block));
             if self.offset + patch.len() as u64 == segment.synced_len() {
                 return Ok(Some(patch));
             }
@@ -78,24 +78,14 @@ impl Damage {
         let mut offset = HEAD as u64;
         while offset < self.offset {
             let record = records.next().ok_or(Error::NoRecord(self.base + offset))??;
-            let prefix = segment.read(offset + HEAD as u64, HEAD)?;
-            let is_carrier = segment.record_head(offset)?.plain_len > 0
-                && Compressed::parse(&prefix, 0).is_some_and(|it| it.is_carrier());
-            history.push(
-                &record.bytes,
-                is_carrier.then(|| self.dictionary(segment, offset)).transpose()?,
-            );
+            let head = segment.record_head(offset)?;
+            let stored = (head.plain_len > 0).then(|| segment.checked_body(offset, &head));
+            let dictionary = stored.transpose()?.and_then(|it| carried(offset, &it, &record.bytes));
+            history.push(&record.bytes, dictionary);
             (offset, next) = (record.next - self.base, Some(record.index + 1));
         }
         let known = segment.record_head(self.offset).ok().map(|it| it.index).or(next);
         Ok((history, known.map_or_else(|| self.first_of_segment(), Ok)?))
-    }
-
-    fn dictionary(&self, segment: &Segment<'_>, offset: u64) -> Result<(u64, Vec<u8>), Error> {
-        let head = segment.record_head(offset)?;
-        let stored = segment.checked_body(offset, &head)?;
-        let expanded = Compressed::parse(&stored, head.plain_len).and_then(|it| it.expand(&[]));
-        Ok((offset, expanded.ok_or(Error::NoRecord(self.base + offset))?.0.to_vec()))
     }
 
     fn first_of_segment(&self) -> Result<u64, Error> {
@@ -112,8 +102,8 @@ fn record(number: u64, block: &[u8], compressed: Option<&[u8]>) -> Vec<u8> {
     [&head.encode(), body].concat()
 }
 
-/// The dictionary in a record that was made of `block`, if it carries one.
-fn carried(record: &[u8], block: &[u8]) -> Option<Vec<u8>> {
-    let compressed = Compressed::parse(&record[HEAD..], block.len().try_into().ok()?);
-    Some(compressed.filter(Compressed::is_carrier)?.expand(&[])?.0.to_vec())
+/// The offset of a record of `block` with the dictionary in its stored body, if it carries one.
+fn carried(offset: u64, stored: &[u8], block: &[u8]) -> Option<(u64, Vec<u8>)> {
+    let compressed = Compressed::parse(stored, block.len().try_into().ok()?);
+    Some((offset, compressed.filter(Compressed::is_carrier)?.expand(&[])?.0.to_vec()))
 }

@@ -47,22 +47,17 @@ impl OwnEndorsements {
         known.forget_oldest();
     }
 
-    /// Whether exactly this was noted.
-    pub fn contains(&self, response_payload: &Bytes, endorser: &Bytes, signature: &Bytes) -> bool {
-        let signed =
-            Signed { response_payload: response_payload.clone(), endorser: endorser.clone() };
-        self.known.lock().by_signature.get(signature) == Some(&signed)
-    }
-
-    /// Like [`Self::contains`], and frees the memory. A transaction is normally validated only once.
+    /// Whether exactly this was noted. It is then forgotten, because a transaction is normally validated only once.
     pub(crate) fn take(
         &self,
         response_payload: &Bytes,
         endorser: &Bytes,
         signature: &Bytes,
     ) -> bool {
-        self.contains(response_payload, endorser, signature)
-            && self.known.lock().by_signature.remove(signature).is_some()
+        let signed =
+            Signed { response_payload: response_payload.clone(), endorser: endorser.clone() };
+        let known = &mut self.known.lock().by_signature;
+        known.get(signature) == Some(&signed) && known.remove(signature).is_some()
     }
 }
 
@@ -92,27 +87,20 @@ mod tests {
     }
 
     #[test]
-    fn only_the_exact_triple_is_known() {
+    fn an_endorsement_is_taken_once_and_only_by_its_exact_triple() {
         let own = OwnEndorsements::default();
-        let contains = |payload, endorser, signature| {
-            own.contains(&bytes(payload), &bytes(endorser), &bytes(signature))
+        let take = |payload, endorser, signature| {
+            own.take(&bytes(payload), &bytes(endorser), &bytes(signature))
         };
-        assert!(!contains("answer", "me", "sig"));
+        assert!(!take("answer", "me", "sig"));
         own.note(bytes("answer"), bytes("me"), bytes("sig"));
-        assert!(contains("answer", "me", "sig"));
         for (payload, endorser, signature) in
             [("answe", "rme", "sig"), ("answer", "me", "sih"), ("answer", "m", "esig")]
         {
-            assert!(!contains(payload, endorser, signature));
+            assert!(!take(payload, endorser, signature));
         }
-    }
-
-    #[test]
-    fn an_endorsement_is_taken_once_and_only_by_its_exact_triple() {
-        let own = OwnEndorsements::default();
-        own.note(bytes("answer"), bytes("me"), bytes("sig"));
-        let take = |payload| own.take(&bytes(payload), &bytes("me"), &bytes("sig"));
-        assert_eq!(["other", "answer", "answer"].map(take), [false, true, false]);
+        assert!(take("answer", "me", "sig"));
+        assert!(!take("answer", "me", "sig"));
     }
 
     #[test]
@@ -120,7 +108,7 @@ mod tests {
         let own = OwnEndorsements::default();
         let large = Bytes::from(vec![0; BYTES_MAX / 2]);
         let note = |signature| own.note(large.clone(), Bytes::new(), bytes(signature));
-        let known = |signature| own.contains(&large, &Bytes::new(), &bytes(signature));
+        let known = |signature| own.known.lock().by_signature.contains_key(&bytes(signature));
         note("first");
         note("second");
         note("second");
