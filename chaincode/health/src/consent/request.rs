@@ -64,10 +64,13 @@ pub(super) fn request(context: &mut Context<'_>, new: NewRequest) -> Result<Gran
     if taken {
         return Err(error::TAKEN.because("the request id is taken").at("/request/id"));
     }
-    let prefix = [patient.id.as_str(), caller.id.as_str()];
-    let open = page::index(context, "request", &prefix, "", OPEN_REQUESTS_MAX)?;
-    if open.items.len() >= OPEN_REQUESTS_MAX {
-        return Err(error::LIMIT.because("the patient has not answered earlier requests"));
+    let open = unanswered(context, &patient.id, &caller.id)?;
+    if open.len() >= OPEN_REQUESTS_MAX {
+        // An expired request can no longer be approved, so the new one takes its place.
+        let Some(expired) = open.iter().find(|it| it.until <= context.now()) else {
+            return Err(error::LIMIT.because("the patient has not answered earlier requests"));
+        };
+        take(context, &patient, &expired.id)?;
     }
     reserve(context, &grant, "/request")?;
     let key = keys::request(&patient.id, &caller.id, &grant.id);
@@ -86,18 +89,28 @@ pub(super) fn request_once(
     new: NewRequest,
 ) -> Result<Grant, ContractError> {
     let (caller, now) = (person::caller(context)?, context.now());
-    let prefix = [new.patient.as_str(), caller.id.as_str()];
-    let open = page::index(context, "request", &prefix, "", OPEN_REQUESTS_MAX)?;
-    for id in open.items.into_iter().flatten().filter_map(Id::new) {
+    for earlier in unanswered(context, &new.patient, &caller.id)? {
         let asked = wanted(&caller, new.clone()).accept(new.patient.clone(), now, "/request")?;
-        let earlier = context.get::<Grant>(&keys::request(&new.patient, &caller.id, &id))?;
-        if let Some(earlier) = earlier.filter(|it| repeats(asked, it))
-            && !resuming::is_shut_out(context, &new.patient, &caller.id)?
-        {
+        if repeats(asked, &earlier) && !resuming::is_shut_out(context, &new.patient, &caller.id)? {
             return Ok(earlier);
         }
     }
     request(context, new)
+}
+
+/// One person's requests that a patient has not answered, including expired ones.
+fn unanswered(
+    context: &mut Context<'_>,
+    patient: &Id,
+    requester: &Id,
+) -> Result<Vec<Grant>, ContractError> {
+    let prefix = [patient.as_str(), requester.as_str()];
+    let listed = page::index(context, "request", &prefix, "", OPEN_REQUESTS_MAX)?;
+    let mut requests = Vec::new();
+    for id in listed.items.into_iter().flatten().filter_map(Id::new) {
+        requests.extend(context.get::<Grant>(&keys::request(patient, requester, &id))?);
+    }
+    Ok(requests)
 }
 
 /// Clients count a period from the time of the call, so a repeat ends a little later.

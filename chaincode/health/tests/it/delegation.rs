@@ -323,6 +323,28 @@ fn a_repeated_request_is_one_request_until_it_is_answered() {
 }
 
 #[test]
+fn an_expired_request_makes_room_for_a_new_one() {
+    let mut town = Town::new();
+    people!(town: patient, doctor);
+    let terms = |until: i64| {
+        json!({"id": random_id(), "patient": patient.id, "verbs": ["read"], "purposes": ["TREAT"], "until": until})
+            .to_string()
+    };
+    let (soon, later) = (town.ledger.now + 60, town.ledger.now + YEAR / 2);
+    let asked: [Grant; 4] = [later, soon, later, later]
+        .map(|until| town.ok(&doctor.identity, &["consent:Request", &terms(until)]));
+    town.ledger.now = soon - 1;
+    town.refused(&doctor.identity, &["consent:Request", &terms(later)], "CR-CC-060");
+    town.ledger.now = soon;
+    let _: Grant = town.ok(&doctor.identity, &["consent:Request", &terms(later)]);
+    town.refused(&doctor.identity, &["consent:Request", &terms(later)], "CR-CC-060");
+
+    let open: Page<Grant> = town.ok(&patient.identity, &["consent:ListRequests", "", "10"]);
+    assert_eq!(Vec::from_iter(open.items.iter().map(|it| it.until)), [later; 4]);
+    town.refused(&patient.identity, &["consent:Reject", asked[1].id.as_str()], "CR-CC-030");
+}
+
+#[test]
 fn the_inbox_skips_old_answered_referrals_and_no_offer() {
     let mut town = Town::new();
     people!(town: patient, doctor, other_doctor);
