@@ -31,8 +31,9 @@ alerting:
     - static_configs:
         - targets: [\"localhost:9093\"]
 
-scrape_configs:
+# Carecord keeps your changes above this line, and rewrites everything below it.
 ";
+const JOBS: &str = "scrape_configs:\n";
 
 /// Writes the configuration and the alert rules into the network directory, and generates missing tokens.
 pub(crate) fn write(dir: &NetworkDir, file: &NetworkFile) -> Outcome<()> {
@@ -64,7 +65,7 @@ pub(crate) fn export(dir: &NetworkDir, file: &NetworkFile, out: &Path) -> Outcom
 }
 
 fn write_to(out: &Path, dir: &NetworkDir, file: &NetworkFile) -> Outcome<()> {
-    let mut text = HEADING.to_owned();
+    let mut text = heading(&out.join(FILE))? + JOBS;
     for organisation in &file.organisations {
         metrics_token::ensure(dir.root(), &organisation.msp_id)?;
         // Prometheus can only watch a directory that exists.
@@ -76,6 +77,18 @@ fn write_to(out: &Path, dir: &NetworkDir, file: &NetworkFile) -> Outcome<()> {
     }
     replace_file(&out.join(ALERTS_FILE), ALERTS.as_bytes())?;
     replace_file(&out.join(FILE), text.as_bytes())
+}
+
+/// The settings before the jobs, where an operator names their Alertmanager. The file of 0.1.0 named none, and is replaced.
+fn heading(path: &Path) -> Outcome<String> {
+    let text = if path.exists() { read_text(path)? } else { String::new() };
+    let lines = text.split_inclusive('\n').take_while(|it| !it.starts_with(JOBS.trim_end()));
+    let kept = String::from_iter(lines);
+    Ok(if kept.contains("alerting:") {
+        kept.trim_end().to_owned() + "\n"
+    } else {
+        HEADING.to_owned()
+    })
 }
 
 /// Names of a network have no character that YAML gives a meaning; paths may.

@@ -87,6 +87,22 @@ fn metrics_and_log_levels_need_a_certificate_of_the_nodes_organisation() {
 }
 
 #[test]
+fn the_settings_of_prometheus_survive_when_its_jobs_are_written_again() {
+    let running = Running::unmade();
+    running.run("network init");
+    let path = Path::new(running.dir()).join("prometheus.yml");
+    let generated = std::fs::read_to_string(&path).unwrap();
+    let edited = generated.replace("localhost:9093", "pager.example:9093");
+    assert_ne!(edited, generated);
+    let without_alerting = "rule_files:\n  - alerts.yml\n\nscrape_configs:\n";
+    for (before, after) in [(edited.as_str(), &edited), (without_alerting, &generated)] {
+        std::fs::write(&path, format!("{before}  - job_name: retired\n")).unwrap();
+        running.run("network prometheus");
+        assert_eq!(&std::fs::read_to_string(&path).unwrap(), after);
+    }
+}
+
+#[test]
 fn a_topology_can_turn_tls_of_operations_off() {
     let text = carecord::topology::BENCH.replacen("\n[[", "\noperations_tls = false\n\n[[", 1);
     let running = Running::of_text(&text);
