@@ -62,4 +62,4 @@ refused "already has a circle" on Insurer circle create Hospital --out second.ci
 rejoin_circle Insurer Hospital
 restore Hospital
 rejoin_circle Hospital Insurer
-echo "2 backups of the previous release restored; both hosts rejoined a newer circle, one as its only orderer"
+echo "2 backups of an earlier release restored; both hosts rejoined a newer circle, one as its only orderer"

@@ -5,6 +5,7 @@ mod nemesis;
 mod peer_failover;
 mod restore_drill;
 
+use super::released::{LATEST, PREVIOUS};
 use crate::Check;
 pub(crate) use peer_failover::patient_if_asked;
 
@@ -41,9 +42,15 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "restore-released",
         group: "operations",
-        goal: "Host backups of the previous release restore and catch up. A circle that is newer than the backup continues, \
+        goal: "Host backups of 0.2.0 restore and catch up. A circle that is newer than the backup continues, \
                also if the restored host had its only orderer",
-        work: |context| Box::pin(deployment::with_previous_release(context, "restore-released")),
+        work: |context| Box::pin(deployment::with_release(context, "restore-released", PREVIOUS)),
+    },
+    Check {
+        name: "restore-latest",
+        group: "operations",
+        goal: "The same with backups of 0.3.0 (6a5fa75)",
+        work: |context| Box::pin(deployment::with_release(context, "restore-released", LATEST)),
     },
     Check {
         name: "twelve-years",
@@ -78,7 +85,7 @@ pub(super) const CHECKS: &[Check] = &[
         group: "operations",
         goal: "Under a supervisor that gives each process its own user namespace, an upgrade from 0.2.0 and a further restart \
                leave every node supervised. The portal and sync run by their units, with health checks and metrics",
-        work: |context| Box::pin(deployment::with_previous_release(context, "supervised-restart")),
+        work: |context| Box::pin(deployment::with_release(context, "supervised-restart", PREVIOUS)),
     },
     Check {
         name: "helm",

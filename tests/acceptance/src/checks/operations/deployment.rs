@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use carecord::error::Outcome;
 
-use crate::checks::released::{PREVIOUS, any_build_of};
+use crate::checks::released::any_build_of;
 use crate::checks::role_matrix::with_clock;
 use crate::program::Program;
 use crate::suite::sources;
@@ -16,8 +16,8 @@ const TIMEOUT: Duration = Duration::from_secs(1_800);
 const NAMESPACES: [&str; 6] =
     ["--map-root-user", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"];
 
-pub(super) async fn with_previous_release(context: &Context, name: &str) -> Outcome<Finding> {
-    run(context, name, &[any_build_of(PREVIOUS).await?.as_path()]).await
+pub(super) async fn with_release(context: &Context, name: &str, commit: &str) -> Outcome<Finding> {
+    run(context, name, &[any_build_of(commit).await?.as_path()]).await
 }
 
 pub(super) async fn helm(context: &Context) -> Outcome<Finding> {
