@@ -261,6 +261,15 @@ test("a transaction with a repeated fullUrl is refused", async () => {
   assert.deepEqual([await post("urn:a", "urn:a"), await post("urn:a", "urn:b")], [400, 200]);
 });
 
+test("a transaction stores nothing that was posted to an operation or a search", async () => {
+  const statuses = [];
+  for (const url of ["Observation/$validate", "Observation/_search", "Observation?identifier=a|b", "Observation"]) {
+    const entry = [{ resource: result("10", alice.id), request: { method: "POST", url } }];
+    statuses.push((await server.call("", { body: { resourceType: "Bundle", type: "transaction", entry } })).status);
+  }
+  assert.deepEqual(statuses, [400, 400, 400, 200]);
+});
+
 test("a Patient that its patient posts again gets the next version", async (t) => {
   await net.run("identity", "register", "zoe", "--organisation", "HospitalA", "--role", "patient");
   // Alice's chart also has a clinician's Patient.

@@ -78,19 +78,16 @@ impl Facade {
     }
 
     pub(super) async fn transaction(&self, reading: &Reading<'_>, asked: &Asked) -> Answer {
-        let is_create = |it: &New<'_>| {
-            it.request["method"] == "POST" && it.request.get("ifNoneExist").is_none()
-        };
         let bundle = serde_json::from_str::<Transaction<'_>>(&asked.body).ok();
         let bundle = bundle.filter(|it| {
             it.kind == "transaction"
                 && (1..=ENTRIES_MAX).contains(&it.entry.len())
-                && it.entry.iter().all(is_create)
+                && it.entry.iter().all(|entry| is_plain_create(&entry.request))
         });
         let bundle = bundle.ok_or_else(|| {
             refuse(
                 400,
-                format!("this server accepts a transaction of 1 to {ENTRIES_MAX} plain POSTs, without ifNoneExist"),
+                format!("this server accepts a transaction of 1 to {ENTRIES_MAX} plain POSTs, without ifNoneExist, a query or an operation"),
             )
         })?;
         let mut urls = BTreeSet::new();
@@ -276,4 +273,13 @@ pub(super) fn card_of(resources: &[Value]) -> Card {
         .iter()
         .find_map(|kind| resources.iter().find(|it| it["resourceType"] == *kind));
     card(head.unwrap_or(&resources[0]), true, SOURCE)
+}
+
+/// A POST can also be a search, an operation such as `$validate`, or a conditional create. None of them may simply be stored.
+fn is_plain_create(request: &Value) -> bool {
+    let url = request["url"].as_str().unwrap_or_default();
+    request["method"] == "POST"
+        && request.get("ifNoneExist").is_none()
+        && !url.contains(['$', '?'])
+        && !url.ends_with("_search")
 }
