@@ -7,6 +7,7 @@ use carecord::cli::interrupt::wait_for_interrupt_or_hangup;
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 use futures::stream::{FuturesUnordered, StreamExt};
+use tokio::time::MissedTickBehavior;
 
 use super::cores::Usage;
 use super::job::{Finished, Job};
@@ -46,6 +47,8 @@ async fn drain(jobs: &[Job], settings: &Settings, results: &mut Results) -> Outc
     let mut ticks = tokio::time::interval(PROGRESS_INTERVAL);
     let (mut usage, mut load_ticks) = (Usage::now(), tokio::time::interval(LOAD_INTERVAL));
     load_ticks.reset();
+    // After a suspended machine wakes up, a burst of ticks would each find the cores idle and start a job.
+    load_ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let start = async |index: usize| (index, jobs[index].run(context, index).await);
     loop {
         running.extend(std::iter::from_fn(|| queue.start_next(settings.width)).map(start));
