@@ -16,10 +16,11 @@ use carecord_proto::{
     wellformed::open_envelope,
 };
 use parking_lot::Mutex;
-use tokio::sync::watch;
+use tokio::sync::{Semaphore, watch};
 
 use crate::{
     chaincode::Definitions,
+    config::MAX_BLOCK_READS,
     events::{CommittedBlock, Crowded, Events, TxStatus},
     freshness::Freshness,
     privdata::{Keeper, Notes},
@@ -39,6 +40,7 @@ pub struct Channel {
     snapshots: Snapshots,
     notes: Notes,
     keeper: Keeper,
+    block_reads: Arc<Semaphore>,
 }
 
 // === impl Channel ===
@@ -60,6 +62,7 @@ impl Channel {
             snapshots,
             notes,
             keeper: Keeper::default(),
+            block_reads: Arc::new(Semaphore::new(MAX_BLOCK_READS)),
         };
         (channel, noting)
     }
@@ -129,6 +132,33 @@ impl Channel {
     /// Notes what the orderers say of this peer; gives what was noted before.
     pub(crate) fn set_shut_out(&self, is_shut_out: bool) -> bool {
         self.is_shut_out.swap(is_shut_out, Ordering::Relaxed)
+    }
+
+    /// Turns for the threads that read the block log for clients.
+    pub(crate) fn block_reads(&self) -> &Arc<Semaphore> {
+        &self.block_reads
+    }
+
+    /// Reads block `number` for a task, with [`Self::block`] or [`Self::committed`].
+    ///
+    /// An older block can be in an archive that does not answer, so the runtime's thread must never read it.
+    pub(crate) async fn read_block<T: Send + 'static>(
+        self: &Arc<Self>,
+        number: u64,
+        read: fn(&Self, u64) -> Result<Option<T>, LedgerError>,
+    ) -> Result<T, String> {
+        let found = if self.events.recent(number).is_some() {
+            read(self, number)
+        } else {
+            let turn = Arc::clone(&self.block_reads).acquire_owned().await;
+            let channel = Arc::clone(self);
+            let thread = tokio::task::spawn_blocking(move || {
+                let _turn = turn;
+                read(&channel, number)
+            });
+            thread.await.map_err(|error| error.to_string())?
+        };
+        found.map_err(|error| error.to_string())?.ok_or_else(|| "block is not there".to_owned())
     }
 
     /// A committed block and its valid events; `None` above the height.

@@ -115,6 +115,8 @@ pub(crate) const MAX_STATUS_WAITERS: usize = 100_000;
 /// How many simulations may have a thread of their own at once; further ones wait their turn. Chaincode in this
 /// process waits for nothing outside of it, so more threads would bring memory and no speed.
 pub(crate) const MAX_SIMULATION_THREADS: usize = 8;
+/// How many clients' reads of one channel's block log may be under way at once. An unresponsive archive holds their threads.
+pub(crate) const MAX_BLOCK_READS: usize = 32;
 /// How many calls of chaincode services may be under way at once. Each may need a thread.
 pub(crate) const MAX_SERVICE_CALLS: usize = 128;
 /// How many of them one service may have.

@@ -21,6 +21,7 @@ use tonic::{Request, Status};
 
 use crate::{
     chaincode::{Executor, Offload},
+    channel::Channel,
     config::SimulateOn,
     peer::Peer,
     privdata::distribute,
@@ -125,6 +126,7 @@ async fn answer(
 
 async fn simulated(peer: &Arc<Peer>, proposal: simulate::Proposal) -> simulate::Done {
     if runs_here(peer, &proposal.opened)
+        && read_channel(peer, &proposal.opened).is_none()
         && let Some(done) = simulate::at_once(peer, &proposal)
     {
         return done;
@@ -145,6 +147,15 @@ fn runs_here(peer: &Peer, opened: &Opened) -> bool {
     }
 }
 
+/// The channel whose block log a call of `qscc` reads. Such a call can hang on an archive, so it takes no other call's thread.
+fn read_channel(peer: &Peer, opened: &Opened) -> Option<Arc<Channel>> {
+    let ("qscc", [function, channel_id, ..]) = (opened.chaincode.as_str(), opened.args()) else {
+        return None;
+    };
+    let reads_block = function.starts_with(b"GetBlockBy") || function == "GetTransactionByID";
+    peer.channel(str::from_utf8(channel_id).ok().filter(|_| reads_block)?)
+}
+
 /// Simulates once there is room. Calls of services mostly wait, so there are more of them, but no service gets all places.
 ///
 /// A call keeps its place until it ends, even if its client has gone.
@@ -159,7 +170,8 @@ async fn in_turn(
         .as_ref()
         .and_then(|channel| channel.definitions().find(&peer, channel, &proposal.opened.chaincode));
     let Some(service) = deployed.as_ref().and_then(|deployed| deployed.service()) else {
-        let place = place(peer.simulations()).await?;
+        let read = read_channel(&peer, &proposal.opened);
+        let place = place(read.as_deref().map_or(peer.simulations(), Channel::block_reads)).await?;
         let (_waiting, client) = watch::channel(());
         let thread = tokio::task::spawn_blocking(move || {
             let _place = place;

@@ -2,6 +2,7 @@
 
 use std::fs;
 use std::path::Path;
+use std::process::Command;
 
 use carecord_blocks::RecordLog;
 use carecord_blocks::record_log::{Options, remove_checkpoints};
@@ -64,4 +65,33 @@ fn archived_blocks_are_served_and_verified_and_block_a_rollback() {
     fs::remove_dir_all(network.path("cold")).unwrap();
     network.run("ledger rollback --node hospital-a --to 0");
     network.attempt("ledger verify --node orderer1").unwrap_err();
+}
+
+#[test]
+fn a_peer_answers_queries_while_a_read_hangs_in_its_archive() {
+    let network = Running::up("bench.toml");
+    network.run("tx submit bench put greeting hello");
+    network.run("network down");
+    split(&Path::new(network.dir()).join("nodes/hospital-a/data/ledgers/care/blocks"), *b"BLKS");
+    fs::create_dir(network.path("cold")).unwrap();
+    network.run("ledger archive --node hospital-a --to cold --keep 0");
+    network.run("network up --detach");
+    // Opening a named pipe blocks, like a file on a dead NFS mount.
+    let pipes = Command::new("find")
+        .arg(network.path("cold"))
+        .args("-type f -print -delete -exec mkfifo {} ;".split(' '))
+        .output();
+    let pipes = String::from_utf8(pipes.unwrap().stdout).unwrap();
+
+    std::thread::scope(|scope| {
+        let export = scope.spawn(|| network.attempt("ledger export --node hospital-a --out chain"));
+        let query = |_| network.attempt("tx evaluate --node hospital-a bench get greeting");
+        let (answered, is_hanging) =
+            ((0..10).try_for_each(|it| query(it).map(drop)), !export.is_finished());
+        let writer = |pipe| fs::File::options().read(true).write(true).open(pipe).unwrap();
+        let _writers = Vec::from_iter(pipes.lines().map(writer));
+        export.join().unwrap().unwrap_err();
+        answered.unwrap();
+        assert!(is_hanging);
+    });
 }

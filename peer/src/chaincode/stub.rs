@@ -207,6 +207,10 @@ impl Stub for TxStub<'_, '_> {
     }
 
     fn history(&mut self, key: &str, limit: usize) -> Result<Vec<KeyModification>, StubError> {
+        // A history reads old blocks, which can be in a slow archive.
+        if !self.call.ask_to_wait() {
+            return Err(StubError::Peer("the call is repeated in a thread".to_owned()));
+        }
         let mut history = History::of(self.namespace, key);
         let changes =
             std::iter::from_fn(|| history.next(self.channel.ledger(), self.simulator).transpose());

@@ -146,19 +146,19 @@ impl Reader {
     /// A block is read once there is a place for it, and not kept while its bytes have to be waited for.
     async fn send_block(
         &self,
-        channel: &Channel,
+        channel: &Arc<Channel>,
         share: &Share,
         sent: (u64, bool, Access),
         identity: Option<&Arc<Identity>>,
     ) -> Result<(), End> {
         let place = self.messages.reserve().await.map_err(|_| End::Gone)?;
-        let (message, bytes) = self.message(channel, sent, identity)?;
+        let (message, bytes) = self.message(channel, sent, identity).await?;
         let (message, taken) = if let Some(taken) = share.try_take(bytes) {
             (message, taken)
         } else {
             drop(message);
             let taken = share.take(bytes).await;
-            (self.message(channel, sent, identity)?.0, taken)
+            (self.message(channel, sent, identity).await?.0, taken)
         };
         let [filtered_label, data_type] = self.content.labels();
         let labels = [channel.id(), filtered_label, data_type];
@@ -168,14 +168,14 @@ impl Reader {
     }
 
     /// What is sent of a block, and how many bytes it keeps in memory.
-    fn message(
+    async fn message(
         &self,
-        channel: &Channel,
+        channel: &Arc<Channel>,
         (number, header_only, access): (u64, bool, Access),
         identity: Option<&Arc<Identity>>,
     ) -> Result<(Type, usize), End> {
-        let block = channel.block(number).map_err(|error| unreadable(channel, number, &error))?;
-        let block = block.ok_or_else(|| unreadable(channel, number, &"it is missing"))?;
+        let block = channel.read_block(number, Channel::block).await;
+        let block = block.map_err(|error| unreadable(channel, number, &error))?;
         // A header alone is a slice of its block too.
         let bytes = block.encoded_len();
         let whole = |block: &Block| if header_only { without_data(block) } else { block.clone() };

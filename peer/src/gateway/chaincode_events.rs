@@ -124,8 +124,8 @@ impl Follower {
             height.wait_for(|height| *height > self.next).await.map_err(aborted)?;
             self.entitled.check_again(&self.channel)?;
             self.entitled.check_expiry()?;
-            let committed = self.channel.committed(self.next).map_err(aborted)?;
-            let committed = committed.ok_or_else(|| Status::aborted("block is not there"))?;
+            let committed = self.channel.read_block(self.next, Channel::committed).await;
+            let committed = committed.map_err(aborted)?;
             let events = self.matching(&committed);
             let events = self.permitted(&committed, events)?;
             if !events.is_empty() {
