@@ -66,18 +66,26 @@ impl Person {
     }
 
     /// Like [`Person::erase_all`], with up to 100 records in one transaction. Its event is `RecordsErased`, not `RecordErased`.
+    ///
+    /// A refused batch is halved until the record that causes the refusal is alone, such as one that is already erased.
     pub async fn erase_in_batches(
         &self,
         records: &[Id],
         erased: &mut Vec<Erased>,
     ) -> Result<(), Error> {
         operation(async {
-            for records in records.chunks(RECORDS_PER_REQUEST.min(PAGE_MAX as usize)) {
+            let size = RECORDS_PER_REQUEST.min(PAGE_MAX as usize);
+            let mut batches = Vec::from_iter(records.chunks(size).rev());
+            while let Some(records) = batches.pop() {
                 match Box::pin(self.erase_together(records)).await? {
                     Some((left, tx_id)) => {
                         erased.extend(self.with_receipts(&left, Some(tx_id.as_str())).await?);
                     }
-                    None => Box::pin(self.erase_all(records, erased)).await?,
+                    None if records.len() == 1 => Box::pin(self.erase_all(records, erased)).await?,
+                    None => {
+                        let (first, second) = records.split_at(records.len() / 2);
+                        batches.extend([second, first]);
+                    }
                 }
             }
             Ok(())
@@ -85,7 +93,7 @@ impl Person {
         .await
     }
 
-    /// Erases records in one transaction. `None` if that is refused: erasing them one by one then finds the cause.
+    /// Erases records in one transaction. `None` if that is refused.
     async fn erase_together(
         &self,
         records: &[Id],
