@@ -12,7 +12,7 @@ use carecord_health::vocabulary::Purpose;
 use carecord_sdk::vault::Vault;
 use futures::{StreamExt, stream};
 
-use crate::support::Running;
+use crate::support::{Running, binary};
 
 pub(crate) fn session(network: &Running) -> Session {
     Session::open(Path::new(network.dir())).unwrap()
@@ -77,12 +77,26 @@ async fn a_chart_is_shared_in_batches_and_what_is_done_is_not_done_again() {
     assert!(said.contains(&unknown) && said.contains("1 of 3 records are erased"), "{said}");
     assert_eq!(patient.my_records().await.unwrap().len(), ids.len() - 3);
     // A listener for `RecordErased` needs one transaction for each record.
-    for (option, some, transactions) in [("", &ids[3..5], 2), (" --batch", &ids[5..7], 1)] {
+    // Of the last four records, one is already erased. That splits the batch, but not into single records.
+    let cases = [("", &ids[3..5], 2), (" --batch", &ids[5..7], 1), (" --batch", &ids[6..10], 3)];
+    for (option, some, transactions) in cases {
         network.run(&format!("record erase{option} --as alice {}", some.join(" ")));
         let mut log = patient.my_audit().await.unwrap();
         log.retain(|it| it.act == Act::Erase && some.contains(&it.object.to_string()));
         assert_eq!(log.chunk_by(|one, other| one.tx == other.tx).count(), transactions);
     }
+}
+
+#[test]
+fn a_shorter_grant_warns_that_the_longer_one_still_holds() {
+    let network = Running::with_people(&["alice", "doctor-b"]);
+    let warns = |days| {
+        let line = ["consent", "grant", "--to", "doctor-b", "--as", "alice", "--days", days];
+        let output = network.program(binary()).args(line).output().unwrap();
+        assert!(output.status.success());
+        String::from_utf8_lossy(&output.stderr).contains("lasts longer")
+    };
+    assert_eq!(["30", "30", "2"].map(warns), [false, false, true]);
 }
 
 #[test]

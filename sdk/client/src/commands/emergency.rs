@@ -230,6 +230,7 @@ async fn end(me: &Acting, step: Named) -> Outcome<()> {
     let who = me.id_of(&step.practitioner)?;
     me.administer(async |admin| calls::identity::end_emergency(&who).send(admin).await).await?;
     me.show("ended", &who);
+    me.note("their running emergencies have ended. Both registrars must authorise them again");
     Ok(())
 }
 

@@ -281,6 +281,7 @@ async fn show(me: &Acting, step: OfPatient) -> Outcome<()> {
 async fn object(me: &Acting, _: Nothing) -> Outcome<()> {
     me.change(async |person| person.veto_recovery().await).await?;
     me.show("key", &key_hash(&me.user)?);
+    me.note("the key recovery is cancelled, and this key stays in force");
     Ok(())
 }
 

@@ -150,8 +150,22 @@ pub(in crate::commands) async fn note_if_lifted(
                 "denial {} overrides this grant where both apply, until it is revoked",
                 other.id
             ));
+        } else if holds && outlasts(&other, permit) {
+            me.output.warning(&format!(
+                "grant {0} to the same reader lasts longer, and still holds. `carecord consent revoke {0}` ends it",
+                other.id
+            ));
         }
     }
+}
+
+/// Whether `other` keeps permitting the same after `permit` has ended.
+fn outlasts(other: &Grant, permit: &Grant) -> bool {
+    (other.effect, permit.effect) == (Effect::Permit, Effect::Permit)
+        && (&other.grantee, &other.scope, &other.verbs)
+            == (&permit.grantee, &permit.scope, &permit.verbs)
+        && other.purposes.iter().any(|it| permit.purposes.contains(it))
+        && other.until > permit.until
 }
 
 pub(super) async fn keep(me: &Acting, thing: Thing) -> Outcome<()> {
