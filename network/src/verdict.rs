@@ -35,6 +35,8 @@ pub(crate) struct Verdict {
     unrepairable_records: u64,
     /// Block logs, databases and encrypted records with damage that is not repaired.
     damaged_files: u64,
+    /// The nodes that have those files.
+    damaged_nodes: Vec<String>,
     /// Only for a host with nodes.
     backup: Option<BackupStatus>,
 }
@@ -59,9 +61,11 @@ impl Verdict {
             )
         });
         let short = short.collect::<Option<Vec<_>>>().and_then(|it| it.into_iter().max());
-        let damaged = metrics.iter().flat_map(|(_, text)| {
-            ["carecord_damaged_logs", "carecord_vault_damaged_contents"].map(|it| gauge(text, it))
-        });
+        let damaged = |text: &str| -> u64 {
+            let names = ["carecord_damaged_logs", "carecord_vault_damaged_contents"];
+            names.iter().filter_map(|it| gauge(text, it)).sum()
+        };
+        let damaged_nodes = metrics.iter().filter(|(_, text)| damaged(text) > 0);
         Self {
             channels: channels.iter().map(|it| it.judge(own)).collect(),
             short_records: short.map(|here| here.max(elsewhere(|it| it.short_records))),
@@ -69,7 +73,8 @@ impl Verdict {
                 .iter()
                 .filter_map(|(_, text)| gauge(text, "carecord_vault_unrepairable_records"))
                 .fold(elsewhere(|it| it.unrepairable_records), u64::max),
-            damaged_files: damaged.flatten().sum(),
+            damaged_files: metrics.iter().map(|(_, text)| damaged(text)).sum(),
+            damaged_nodes: damaged_nodes.map(|(node, _)| node.name.clone()).collect(),
             backup: (file.is_host() && !metrics.is_empty())
                 .then(|| BackupStatus::of(session.dir())),
         }
@@ -80,8 +85,10 @@ impl Verdict {
         let unavailable = self.channels.iter().filter_map(|it| {
             Some(format!("records on {} cannot be used: {}", it.channel, it.cause.as_ref()?))
         });
-        let damaged = (self.damaged_files > 0)
-            .then(|| format!("damaged files that are not repaired: {}", self.damaged_files));
+        let damaged = (self.damaged_files > 0).then(|| {
+            let (count, nodes) = (self.damaged_files, self.damaged_nodes.join(", "));
+            format!("damaged files that are not repaired: {count}, at {nodes}")
+        });
         let lost = (self.unrepairable_records > 0).then(|| {
             let count = self.unrepairable_records;
             format!("records that no vault can complete: {count}. See `carecord explain CarecordDataDamaged`")

@@ -38,6 +38,19 @@ fn nodes_without_a_ca_node_renew_with_encrypted_ca_keys() {
 }
 
 #[test]
+fn the_check_of_certificates_names_an_empty_file() {
+    let network = Running::unmade();
+    network.run(&format!("network init --topology {TOPOLOGY}"));
+    let checked = network.run("cert check");
+    let mut files =
+        checked["certificates"].as_array().unwrap().iter().filter_map(|it| it["file"].as_str());
+    let file = files.find(|it| it.ends_with("tls/server.crt")).unwrap();
+    std::fs::write(file, "").unwrap();
+    let said = network.attempt("cert check").unwrap_err();
+    assert!(said.contains("CR-NET-011") && said.contains(file), "{said}");
+}
+
+#[test]
 fn a_revocation_list_is_signed_with_the_passphrase_file_of_the_ca() {
     let network = Running::unmade();
     up_with_passphrase(&network, &["--ca"]);

@@ -12,7 +12,7 @@ use crate::codes::Code;
 use crate::error::{Exit, Failure, Outcome};
 use crate::output::{Output, table};
 use crate::renewal;
-use crate::session::Session;
+use crate::session::{Session, unusable};
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Check {
@@ -28,8 +28,11 @@ pub(in crate::cli) struct Check {
 
 impl Check {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
-        let mut found =
-            certificates::below(&self.dir).map_err(|error| Failure::file(&self.dir, &error))?;
+        let unreadable = |error| Failure::file(&self.dir, &error);
+        if let Some(path) = certificates::damaged_below(&self.dir).map_err(unreadable)?.first() {
+            return Err(unusable(path, "this file holds no certificate"));
+        }
+        let mut found = certificates::below(&self.dir).map_err(unreadable)?;
         // What was replaced may end: nobody shows it any more.
         found.retain(|(path, _)| !renewal::is_replaced(path));
         if found.is_empty() {

@@ -133,7 +133,7 @@ fn a_peer_that_has_lost_a_segment_fails_the_verdict_and_is_not_restarted() {
     let segment = "A/nodes/peer/data/ledgers/care/blocks/00000000000000000000.log";
     fs::remove_file(hosts.path(segment)).unwrap();
     hosts.refuses("A", "node restart peer", &["could not start again"]);
-    hosts.until(|| hosts.says("A", "network status").contains("that are not repaired: 1"));
+    hosts.until(|| hosts.says("A", "network status").contains("that are not repaired: 1, at peer"));
     fs::remove_dir_all(hosts.path("A/nodes/peer/data/vault/wraps")).unwrap();
     hosts.until(|| hosts.says("A", "network status").contains("that are not repaired: 2"));
     fs::remove_dir_all(hosts.path("A/nodes/peer/data/ledgers/care/private")).unwrap();
