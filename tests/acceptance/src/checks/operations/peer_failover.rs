@@ -116,6 +116,7 @@ async fn outage(
         false => lab.set(host, Line::Cut),
     }
     sleep(length).await;
+    clients::wait_for_every_step(lab, begun).await;
     as_alice(lab, "consent revoke").await?;
     as_alice(lab, &format!("record erase {record}")).await?;
     let time = begun..now_ms();

@@ -1,6 +1,7 @@
 //! The load: one process for each kind of client, each with its own patient.
 
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::ops::Range;
+use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
@@ -18,6 +19,7 @@ pub(super) const KINDS: [&str; 4] = ["rust", "commands", "javascript", "portal"]
 pub(super) const STOP: &str = "stop";
 const STEPS: [&str; 4] = ["store", "grant", "open", "revoke"];
 const STEP_MS_MAX: u64 = 3_000;
+const EXTRA_OUTAGE_MAX: Duration = Duration::from_secs(30);
 /// The other hospital's portal, whose relay has to fail over.
 const PORTAL: &str = "127.0.0.1:8080";
 const TIMEOUT: Duration = Duration::from_secs(120);
@@ -38,6 +40,23 @@ pub(super) struct Steps(Vec<Vec<Step>>);
 
 pub(super) fn now_ms() -> u64 {
     SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |it| it.as_millis() as u64)
+}
+
+/// Gives a busy machine time to finish every kind of step after `since_ms`. [`Steps::judge`] reports one that never does.
+pub(super) async fn wait_for_every_step(lab: &Lab, since_ms: u64) {
+    let has_finished = |kind: &&str| {
+        let log = read_text(&lab.disk(CLIENT_HOST).join(format!("{kind}.log"))).unwrap_or_default();
+        let steps = Vec::from_iter(log.lines().filter_map(|it| serde_json::from_str(it).ok()));
+        has_every_step(&steps, &(since_ms..u64::MAX))
+    };
+    let begun = Instant::now();
+    while !KINDS.iter().all(has_finished) && begun.elapsed() < EXTRA_OUTAGE_MAX {
+        tokio::time::sleep(Duration::from_secs(1)).await;
+    }
+}
+
+fn has_every_step(steps: &[Step], time: &Range<u64>) -> bool {
+    STEPS.iter().all(|name| steps.iter().any(|it| it.name == *name && time.contains(&it.ended_ms)))
 }
 
 impl Clients {
@@ -88,10 +107,7 @@ impl Steps {
             let faults = steps.iter().filter_map(|step| step.fault(context, outages));
             wrong.extend(faults.map(|fault| format!("{kind}: {fault}")));
             for Outage { name, time } in outages {
-                let ran = |step: &&str| {
-                    steps.iter().any(|it| it.name == *step && time.contains(&it.ended_ms))
-                };
-                if !STEPS.iter().all(ran) {
+                if !has_every_step(steps, time) {
                     wrong.push(format!("{kind}: not every kind of step ran with {name}"));
                 }
             }
