@@ -70,7 +70,7 @@ fn archived_blocks_are_served_and_verified_and_block_a_rollback() {
 #[test]
 fn a_peer_answers_queries_while_a_read_hangs_in_its_archive() {
     let network = Running::up("bench.toml");
-    network.run("tx submit bench put greeting hello");
+    network.run("tx submit --as client-a bench put greeting hello");
     network.run("network down");
     split(&Path::new(network.dir()).join("nodes/hospital-a/data/ledgers/care/blocks"), *b"BLKS");
     fs::create_dir(network.path("cold")).unwrap();
@@ -85,7 +85,8 @@ fn a_peer_answers_queries_while_a_read_hangs_in_its_archive() {
 
     std::thread::scope(|scope| {
         let export = scope.spawn(|| network.attempt("ledger export --node hospital-a --out chain"));
-        let query = |_| network.attempt("tx evaluate --node hospital-a bench get greeting");
+        let query =
+            |_| network.attempt("tx evaluate --as client-a --node hospital-a bench get greeting");
         let (answered, is_hanging) =
             ((0..10).try_for_each(|it| query(it).map(drop)), !export.is_finished());
         let writer = |pipe| fs::File::options().read(true).write(true).open(pipe).unwrap();
