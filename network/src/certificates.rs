@@ -127,27 +127,6 @@ pub fn next_update_of_crl(text: &[u8]) -> Option<i64> {
 /// The certificates in the files of a folder and the folders in it, by path; a file may hold several.
 pub fn below(folder: &Path) -> std::io::Result<Vec<(PathBuf, Certificate)>> {
     let mut found = Vec::new();
-    for path in candidates(folder)? {
-        let text = std::fs::read(&path)?;
-        found.extend(Certificate::of_pem(&text).into_iter().map(|one| (path.clone(), one)));
-    }
-    Ok(found)
-}
-
-/// The files below `folder` that should hold the certificate of a node or user, and hold none.
-pub(crate) fn damaged_below(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
-    let is_in = |path: &Path, name| path.parent().is_some_and(|it| it.ends_with(name));
-    let mut files = candidates(folder)?;
-    files.retain(|it| {
-        is_in(it, "signcerts") || (is_in(it, "tls") && it.extension() == Some("crt".as_ref()))
-    });
-    files.retain(|it| std::fs::read(it).is_ok_and(|text| Certificate::of_pem(&text).is_empty()));
-    Ok(files)
-}
-
-/// The files that may hold certificates, sorted by path.
-fn candidates(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
-    let mut found = Vec::new();
     let mut waiting = vec![folder.to_owned()];
     let mut looked_at = 0;
     while let Some(folder) = waiting.pop() {
@@ -161,11 +140,12 @@ fn candidates(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
             if kind.is_dir() {
                 waiting.push(path);
             } else if is_candidate(&path) {
-                found.push(path);
+                let text = std::fs::read(&path)?;
+                found.extend(Certificate::of_pem(&text).into_iter().map(|one| (path.clone(), one)));
             }
         }
     }
-    found.sort();
+    found.sort_by(|a, b| a.0.cmp(&b.0));
     Ok(found)
 }
 

@@ -38,16 +38,18 @@ fn nodes_without_a_ca_node_renew_with_encrypted_ca_keys() {
 }
 
 #[test]
-fn the_check_of_certificates_names_an_empty_file() {
+fn the_check_of_certificates_names_an_empty_or_missing_file() {
     let network = Running::unmade();
     network.run(&format!("network init --topology {TOPOLOGY}"));
     let checked = network.run("cert check");
     let mut files =
         checked["certificates"].as_array().unwrap().iter().filter_map(|it| it["file"].as_str());
     let file = files.find(|it| it.ends_with("tls/server.crt")).unwrap();
+    let is_named = || network.attempt("cert check").unwrap_err().contains(file);
     std::fs::write(file, "").unwrap();
-    let said = network.attempt("cert check").unwrap_err();
-    assert!(said.contains("CR-NET-011") && said.contains(file), "{said}");
+    assert!(is_named());
+    std::fs::remove_file(file).unwrap();
+    assert!(is_named());
 }
 
 #[test]

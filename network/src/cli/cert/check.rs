@@ -10,6 +10,7 @@ use crate::certificates::{self, Certificate};
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Exit, Failure, Outcome};
+use crate::node::config::NodeConfig;
 use crate::output::{Output, table};
 use crate::renewal;
 use crate::session::{Session, unusable};
@@ -28,11 +29,9 @@ pub(in crate::cli) struct Check {
 
 impl Check {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
-        let unreadable = |error| Failure::file(&self.dir, &error);
-        if let Some(path) = certificates::damaged_below(&self.dir).map_err(unreadable)?.first() {
-            return Err(unusable(path, "this file holds no certificate"));
-        }
-        let mut found = certificates::below(&self.dir).map_err(unreadable)?;
+        self.require_those_of_nodes()?;
+        let mut found =
+            certificates::below(&self.dir).map_err(|error| Failure::file(&self.dir, &error))?;
         // What was replaced may end: nobody shows it any more.
         found.retain(|(path, _)| !renewal::is_replaced(path));
         if found.is_empty() {
@@ -88,6 +87,23 @@ impl Check {
             "`carecord cert renew --dir {dir} --all` renews the nodes' certificates, `--user NAME` a user's, and `--due` all that are due"
         );
         Err(Failure::new(Code::Expiring, cause).at(dir).hint(hint))
+    }
+
+    /// A search of the directory would overlook a missing or damaged certificate, without which its node cannot start.
+    fn require_those_of_nodes(&self) -> Outcome<()> {
+        let Ok(session) = Session::open(&self.dir) else { return Ok(()) };
+        for node in &session.file().nodes {
+            let Ok(config) = NodeConfig::load(&node.config_file) else { continue };
+            let cause = format!("the certificate of {} is missing or damaged", node.name);
+            if Certificate::in_file(&config.tls.certificate).is_empty() {
+                return Err(unusable(&config.tls.certificate, cause));
+            }
+            let signing = config.msp_dir.join("signcerts");
+            if node.role != "ca" && certificates::below(&signing).unwrap_or_default().is_empty() {
+                return Err(unusable(&signing, cause));
+            }
+        }
+        Ok(())
     }
 
     /// The fingerprints of revoked users' certificates, which are meant to expire. Nodes are asked only if a user's certificate `ends`.
