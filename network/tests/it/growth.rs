@@ -72,7 +72,7 @@ async fn a_chart_is_shared_in_batches_and_what_is_done_is_not_done_again() {
     assert_eq!(erased["erasures"].as_array().unwrap().len(), 3);
     let unknown = "0".repeat(32);
     let said = network
-        .attempt(&format!("record erase --as alice {} {unknown} {}", ids[0], ids[3]))
+        .attempt(&format!("record erase --as alice {0} {0} {unknown} {1}", ids[0], ids[3]))
         .unwrap_err();
     assert!(said.contains(&unknown) && said.contains("1 of 3 records are erased"), "{said}");
     assert_eq!(patient.my_records().await.unwrap().len(), ids.len() - 3);

@@ -8,6 +8,7 @@ mod places;
 mod search;
 mod withdraw;
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use carecord_health::ids::{Id, MspId};
@@ -201,9 +202,11 @@ async fn erase(caller: &Caller, records: &[String], batch: bool, output: Output)
             Failure::new(Code::Argument, cause).hint("run `carecord record withdraw ID --erase`")
         );
     }
-    let ids = records.iter().map(|id| parse_id(id)).collect::<Outcome<Vec<_>>>()?;
+    let mut ids = records.iter().map(|id| parse_id(id)).collect::<Outcome<Vec<_>>>()?;
+    let mut seen = BTreeSet::new();
+    ids.retain(|it| seen.insert(it.clone()));
     let places = Places::for_erasing(caller, &session, &ids).await?;
-    if let [only] = ids.as_slice() {
+    if let ([only], [_]) = (ids.as_slice(), records) {
         let person = places.keeping(only).await?;
         let (value, text) = told(&person.erase(only).await.map_err(|error| from_sdk(&error))?);
         output.result(&value, || text);

@@ -57,12 +57,13 @@ impl Prove {
         let session = caller.open()?;
         let (entries, channels): (Vec<_>, Vec<_>) =
             self.trail.everywhere(&session).await?.into_iter().unzip();
-        let entry = meant(&entries, self.entry.as_deref()).map_err(|failure| match self.trail.days {
-            Some(days) if failure.kind() == crate::error::Exit::NotFound => {
-                failure.hint(format!("only the last {days} days were searched. Omit --days to search the whole log"))
-            }
-            _ => failure,
-        })?;
+        let entry =
+            meant(&entries, self.entry.as_deref()).map_err(|failure| match self.trail.days {
+                Some(_) if failure.kind() == crate::error::Exit::NotFound => {
+                    failure.hint("--days limits the search. Omit it to search the whole log")
+                }
+                _ => failure,
+            })?;
         let place = entries.iter().position(|it| it == entry).and_then(|at| channels.get(at));
         let channel = session.file().channel(place.map(|name| &**name))?;
         let person = session.person(caller.user(&session)?, &channel.name)?;
