@@ -171,7 +171,8 @@ async fn in_turn(
         .and_then(|channel| channel.definitions().find(&peer, channel, &proposal.opened.chaincode));
     let Some(service) = deployed.as_ref().and_then(|deployed| deployed.service()) else {
         let read = read_channel(&peer, &proposal.opened);
-        let place = place(read.as_deref().map_or(peer.simulations(), Channel::block_reads)).await?;
+        let turns = read.as_deref().map_or_else(|| peer.simulations(), Channel::block_reads);
+        let place = place(turns).await?;
         let (_waiting, client) = watch::channel(());
         let thread = tokio::task::spawn_blocking(move || {
             let _place = place;
