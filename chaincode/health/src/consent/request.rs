@@ -64,14 +64,7 @@ pub(super) fn request(context: &mut Context<'_>, new: NewRequest) -> Result<Gran
     if taken {
         return Err(error::TAKEN.because("the request id is taken").at("/request/id"));
     }
-    let open = unanswered(context, &patient.id, &caller.id)?;
-    if open.len() >= OPEN_REQUESTS_MAX {
-        // An expired request can no longer be approved, so the new one takes its place.
-        let Some(expired) = open.iter().find(|it| it.until <= context.now()) else {
-            return Err(error::LIMIT.because("the patient has not answered earlier requests"));
-        };
-        take(context, &patient, &expired.id)?;
-    }
+    make_room(context, &patient, &caller.id)?;
     reserve(context, &grant, "/request")?;
     let key = keys::request(&patient.id, &caller.id, &grant.id);
     context.put(&key, &grant)?;
@@ -89,28 +82,48 @@ pub(super) fn request_once(
     new: NewRequest,
 ) -> Result<Grant, ContractError> {
     let (caller, now) = (person::caller(context)?, context.now());
-    for earlier in unanswered(context, &new.patient, &caller.id)? {
+    for id in unanswered(context, &new.patient, &caller.id)? {
         let asked = wanted(&caller, new.clone()).accept(new.patient.clone(), now, "/request")?;
-        if repeats(asked, &earlier) && !resuming::is_shut_out(context, &new.patient, &caller.id)? {
+        let earlier = context.get::<Grant>(&keys::request(&new.patient, &caller.id, &id))?;
+        if let Some(earlier) = earlier.filter(|it| repeats(asked, it))
+            && !resuming::is_shut_out(context, &new.patient, &caller.id)?
+        {
             return Ok(earlier);
         }
     }
     request(context, new)
 }
 
-/// One person's requests that a patient has not answered, including expired ones.
+/// The ids of one person's requests that a patient has not answered, including expired ones.
 fn unanswered(
     context: &mut Context<'_>,
     patient: &Id,
     requester: &Id,
-) -> Result<Vec<Grant>, ContractError> {
+) -> Result<Vec<Id>, ContractError> {
     let prefix = [patient.as_str(), requester.as_str()];
     let listed = page::index(context, "request", &prefix, "", OPEN_REQUESTS_MAX)?;
-    let mut requests = Vec::new();
-    for id in listed.items.into_iter().flatten().filter_map(Id::new) {
-        requests.extend(context.get::<Grant>(&keys::request(patient, requester, &id))?);
+    Ok(listed.items.into_iter().flatten().filter_map(Id::new).collect())
+}
+
+/// At the limit of open requests, removes one that has expired, because it can no longer be approved.
+///
+/// Below the limit no request is read, so the read set equals that of an older peer during a rolling upgrade.
+fn make_room(
+    context: &mut Context<'_>,
+    patient: &Subject,
+    requester: &Id,
+) -> Result<(), ContractError> {
+    let open = unanswered(context, &patient.id, requester)?;
+    if open.len() < OPEN_REQUESTS_MAX {
+        return Ok(());
     }
-    Ok(requests)
+    for id in &open {
+        let earlier = context.get::<Grant>(&keys::request(&patient.id, requester, id))?;
+        if earlier.is_some_and(|it| it.until <= context.now()) {
+            return take(context, patient, id).map(drop);
+        }
+    }
+    Err(error::LIMIT.because("the patient has not answered earlier requests"))
 }
 
 /// Clients count a period from the time of the call, so a repeat ends a little later.

@@ -344,6 +344,19 @@ fn an_expired_request_makes_room_for_a_new_one() {
     town.refused(&patient.identity, &["consent:Reject", asked[1].id.as_str()], "CR-CC-030");
 }
 
+/// Peers of 0.3.0 read only the index of the open requests, and all endorsers must have the same read set.
+#[test]
+fn below_the_limit_a_request_reads_no_earlier_one() {
+    let mut town = Town::new();
+    people!(town: patient, doctor);
+    let until = town.ledger.now + YEAR / 2;
+    let counts = [(); 4].map(|()| {
+        let terms = json!({"id": random_id(), "patient": patient.id, "verbs": ["read"], "purposes": ["TREAT"], "until": until});
+        crate::long_life::reads(&mut town, &doctor, &["consent:Request", &terms.to_string()])
+    });
+    assert_eq!(counts, [0, 1, 2, 3].map(|rows| counts[0] + rows));
+}
+
 #[test]
 fn the_inbox_skips_old_answered_referrals_and_no_offer() {
     let mut town = Town::new();
