@@ -183,11 +183,22 @@ fn rows(
     }
 }
 
+/// Refuses a bookmark that does not begin with a possible time. Its empty page would look like the end of the list.
+pub(crate) fn check_time_bookmark(bookmark: &str) -> Result<(), ContractError> {
+    let time = bookmark.split('~').next().unwrap_or_default();
+    let is_time = time.bytes().all(|it| it.is_ascii_digit()) && *time <= *padded(END_OF_TIME);
+    if is_time { Ok(()) } else { Err(invalid_bookmark()) }
+}
+
 /// The part of a key that a bookmark stands for.
 fn key_part(after: &str) -> Result<String, ContractError> {
     let good = |b: u8| b.is_ascii_alphanumeric() || b"~.-_:@".contains(&b);
     if after.len() <= 512 && after.bytes().all(good) {
         return Ok(after.replace('~', "\0") + "\0");
     }
-    Err(codes::VALUE.because("not a bookmark that a page gave").at("/after"))
+    Err(invalid_bookmark())
+}
+
+fn invalid_bookmark() -> ContractError {
+    codes::VALUE.because("not a bookmark that a page gave").at("/after")
 }

@@ -61,6 +61,7 @@ fn read(
     limit: usize,
     order: Order,
 ) -> Result<Placed, ContractError> {
+    page::check_time_bookmark(after)?;
     let mut entries = Placed::new();
     let index = if order == Order::NewestFirst { page::latest } else { page::index };
     for place in index(context, "trail", &[kind, whose], after, limit)?.items {

@@ -102,6 +102,20 @@ fn the_log_newest_first_is_the_whole_log_reversed() {
 }
 
 #[test]
+fn a_bookmark_that_is_no_time_is_not_the_end_of_the_log() {
+    let mut town = Town::new();
+    people!(town: patient);
+    add_record(&mut town, &patient, &patient.id);
+    let (seconds, milliseconds) =
+        (town.ledger.now.to_string(), bookmark_at(town.ledger.now * 1000));
+    for list in ["audit:ListMine", "audit:ListMineLatest"] {
+        for bookmark in ["next", "2027-01-03", "-1", &seconds, &milliseconds] {
+            town.refused(&patient.identity, &[list, bookmark, "10"], "CR-CC-010");
+        }
+    }
+}
+
+#[test]
 fn ten_times_the_log_takes_at_most_twice_the_reads() {
     let mut town = Town::new();
     people!(town: patient);
