@@ -23,7 +23,7 @@ printf 'carecord (%s) unstable; urgency=medium\n\n  * See NEWS.gz for the change
 gzip -9n < CHANGELOG.md > "$root/usr/share/doc/carecord/NEWS.gz"
 (cd "$root" && find usr -type f -exec md5sum {} + | sort -k 2 > DEBIAN/md5sums)
 chmod -R u=rwX,go=rX "$root"
-glibc=$(objdump -T "$program" | grep -oP 'GLIBC_\K[0-9.]+' | sort -V | tail -n 1)
+glibc=$(objdump -p "$program" | sed s/GLIBC_ABI_DT_RELR/GLIBC_2.36/ | grep -oP 'GLIBC_\K[0-9.]+' | sort -V | tail -n 1)
 sed -i -e "s/@VERSION@/$version/; s/@ARCHITECTURE@/$(dpkg --print-architecture)/" \
   -e "s|@MAINTAINER@|${maintainer//&/\\&}|; s/@GLIBC@/$glibc/; s/@KIB@/$(du -sk "$root" | cut -f 1)/" "$root/DEBIAN/control"
 dpkg-deb --root-owner-group -Zgzip --build "$root" "$out" >/dev/null

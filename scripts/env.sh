@@ -45,10 +45,10 @@ revision() { git describe --always --dirty --exclude '*' 2>/dev/null || true; }
 # small test gives every dependency the same features in each such build, so nothing is compiled twice.
 build() { CARECORD_REVISION=$(revision) cargo build --workspace --locked --test codes "$@"; }
 
-# `build_for_servers TARGET LEVEL` builds the program with the `dist` profile. LEVEL is the level of link-time optimisation, which
-# would otherwise be that of the package `carecord`.
+# `build_for_servers TARGET LEVEL [OPTION...]` builds the program with the `dist` profile. LEVEL is the level of link-time optimisation,
+# which would otherwise be that of the package `carecord`. The compiler options apply to the last step only.
 build_for_servers() {
-  cargo rustc --profile dist --locked --target "$1" -p carecord --bin carecord --features jemalloc,s3 -- "-Copt-level=$2"
+  cargo rustc --profile dist --locked --target "$1" -p carecord --bin carecord --features jemalloc,s3 -- "-Copt-level=$2" "${@:3}"
 }
 
 # `inlining ORDINARY HINTED` prints the compiler options that limit inlining. They do not limit calls that a PGO profile marks as hot.

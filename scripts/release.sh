@@ -17,7 +17,10 @@ if [ -f "$record" ]; then
   # A few loops have most of the counts. With the default of 99 %, code that runs once per transaction would not be hot.
   RUSTFLAGS+=" -Cllvm-args=-profile-summary-cutoff-hot=999000"
 fi
-CARECORD_REVISION=$(revision) build_for_servers "$host" 3
+# The table of relocations is read at every start and then stays in memory. glibc 2.36 and later accept a much smaller format.
+linking=()
+if grep -qs GLIBC_ABI_DT_RELR "$(cc -print-file-name=libc.so.6)"; then linking=("-Clink-arg=-Wl,-z,pack-relative-relocs"); fi
+CARECORD_REVISION=$(revision) build_for_servers "$host" 3 "${linking[@]}"
 mkdir -p "$CARECORD_CACHE/dist"
 ln -f "$CARGO_TARGET_DIR/$host/dist/carecord" "$CARECORD_CACHE/dist/carecord"
 scripts/profile-fits.sh "$CARECORD_CACHE/dist/carecord" >&2 || echo "warning: the program is slower than it could be" >&2
