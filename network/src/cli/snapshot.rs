@@ -89,8 +89,9 @@ impl Snapshot {
             Self::Verify { folder } => show(output, &snapshots::verify(&folder)?),
             Self::Join { folder, node, from } => {
                 let session = Session::open(&folder.dir)?;
-                let joined =
-                    snapshots::join(&session, session.file().own_node(&node)?, &from).await?;
+                let peer = session.file().own_node(&node)?;
+                let joined = snapshots::join(&session, peer, &from).await?;
+                session.dir().record_member(&joined.channel, &peer.organisation)?;
                 output.result(&joined, || {
                     format!("{node} has channel {} up to block {}", joined.channel, joined.block)
                 });

@@ -56,6 +56,18 @@ fn a_package_stays_until_another_replaces_it() {
 }
 
 #[test]
+fn a_new_member_that_joins_from_a_snapshot_is_listed_on_the_channel() {
+    let network = Running::of_text(TOPOLOGY);
+    network.run("org new B --domain b.example.test --peer b --out B.json");
+    network.run("org invite B.json --as Admin@A --out b.update");
+    network.run("org submit b.update --as Admin@A");
+    let made = network.run("snapshot create --node a");
+    network.run(&format!("snapshot join --node b --from {}", made["folder"].as_str().unwrap()));
+    let session = crate::growth::session(&network);
+    assert_eq!(session.file().channel(Some("care")).unwrap().organisations, ["A", "B"]);
+}
+
+#[test]
 fn a_new_member_runs_the_channels_package_and_not_its_namesake() {
     let (network, _) = with_own_health();
     network.run("org new B --domain b.example.test --peer b --out B.json");

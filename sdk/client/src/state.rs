@@ -298,6 +298,15 @@ impl NetworkDir {
         edit(entry);
         self.write(&file)
     }
+
+    /// Records that the peers of an organisation have joined a channel.
+    pub fn record_member(&self, channel: &str, organisation: &str) -> Outcome<()> {
+        self.edit_channel(channel, |entry| {
+            if !entry.organisations.iter().any(|it| it == organisation) {
+                entry.organisations.push(organisation.to_owned());
+            }
+        })
+    }
 }
 
 #[derive(Deserialize)]

@@ -60,11 +60,7 @@ impl Join {
         configuring::join_peer(&session, node, admin, &genesis(channel)?).await?;
         let deadline = Instant::now() + Duration::from_secs(self.timeout);
         settled(&session, node, &channel.name, current.number, deadline).await?;
-        session.dir().edit_channel(&channel.name, |entry| {
-            if !entry.organisations.contains(&node.organisation) {
-                entry.organisations.push(node.organisation.clone());
-            }
-        })?;
+        session.dir().record_member(&channel.name, &node.organisation)?;
         let height = crate::chain::height(&session, node, &channel.name).await?;
         let value = json!({
             "schema": "carecord.channel-join/v1", "channel": channel.name, "node": node.name, "height": height,
