@@ -175,6 +175,8 @@ fn a_full_disk_is_a_failure_and_a_revocation_names_the_grant_that_is_left() {
     let grants = [30, 10]
         .map(|days| network.run(&format!("consent grant --to doctor-b --days {days} --as alice")));
     let [left, ended] = grants.each_ref().map(|it| it["grant"]["id"].as_str().unwrap());
+    let refer = format!("consent refer {left} --to doctor-a --as doctor-b");
+    assert!(network.attempt(&refer).unwrap_err().contains("--may-refer"));
     let said = command(&format!("consent revoke {ended} --as alice")).output().unwrap().stderr;
     assert!(String::from_utf8_lossy(&said).contains(left));
 }

@@ -95,7 +95,7 @@ fn described(error: &Error) -> Failure {
         Error::Wrap(error) => Failure::new(Code::Seal, error),
         Error::Denied { tx_id } => {
             Failure::foreign("CR-VLT-031", Exit::Denied, "no access to this record")
-                .hint("ask the patient for consent (`carecord consent grant --as PATIENT --to YOU`), unless the record is erased, withdrawn or part of a stopped study. This attempt is in the audit log")
+                .hint("ask the patient for consent (`carecord consent grant --as PATIENT --to YOU`), unless the record is erased, retracted, withdrawn or part of a stopped study. This attempt is in the audit log")
                 .tx(tx_id)
         }
         Error::NoKey { record } => {

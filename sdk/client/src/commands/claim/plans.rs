@@ -116,6 +116,9 @@ pub(super) async fn create(me: &Acting, step: NewPlan, found: Found) -> Outcome<
     let file = client.register(&design, &step.out, found).await?;
     let mut plans = file.plans().into_iter();
     me.show("plan", &plans.next());
+    if design.holds_unpriced {
+        me.note("a claim with a service that has no price is held. `terms.unscheduled` applies once a clerk releases it");
+    }
     for plan in plans {
         let hospital = String::from_iter(plan.network.iter().map(MspId::as_str));
         me.note(&format!("in the circle with {hospital} it is plan {}", plan.id));

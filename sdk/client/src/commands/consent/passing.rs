@@ -6,8 +6,10 @@ use carecord_sdk::health::{Person, random_id};
 use clap::Args;
 
 use crate::commands::acting::{Acting, Nothing, Thing};
-use crate::error::Outcome;
+use crate::error::{Exit, Outcome};
 use crate::session::from_sdk;
+
+const NEEDS_MAY_REFER: &str = "a referral needs a current grant from the patient with `--may-refer`. `carecord consent permissions` lists your grants";
 
 #[derive(Debug, Args)]
 pub(in crate::commands) struct Passed {
@@ -26,7 +28,11 @@ pub(super) async fn refer(me: &Acting, step: Passed) -> Outcome<()> {
         let to_me = matches!(&grant.grantee, Grantee::Subject { subject } if *subject == own);
         (to_me && grant.delegate.is_some() && grant.revoked.is_none()).then(|| grant.id.clone())
     };
-    let (me, grant) = me.select(("grant", step.grant.id.as_deref()), grants, mine).await?;
+    let selected = me.select(("grant", step.grant.id.as_deref()), grants, mine).await;
+    let (me, grant) = selected.map_err(|failure| match failure.kind() {
+        Exit::NotFound => failure.hint(NEEDS_MAY_REFER),
+        _ => failure,
+    })?;
     let new = NewReferral {
         id: random_id().map_err(|error| from_sdk(&error))?,
         grant: grant.id,
