@@ -9,6 +9,14 @@ import { check } from "./stage.js";
 const [ENTRIES, PATIENTS, ROUNDS] = [scaled(100_000, 2000), scaled(5000, 60), scaled(5, 1)];
 const [RECORDS, GROWTH_MAX] = [scaled(100, 20), 2];
 
+/** The portal closes each connection after five minutes. A browser repeats a request that meets the close, and Node does not. */
+function repeatOnClosedConnection() {
+  const once = fetch;
+  const isClosed = (error) => ["UND_ERR_SOCKET", "ECONNRESET", "EPIPE"].includes(error.cause?.code);
+  globalThis.fetch = (...request) =>
+    once(...request).catch((error) => (isClosed(error) ? once(...request) : Promise.reject(error)));
+}
+
 /** Doctor B makes all but the newest access. */
 async function fillLog(stage, name, entries) {
   const patient = await newUser(stage, name);
@@ -65,6 +73,7 @@ async function reachTheRest(stage) {
 }
 
 await check(async (stage) => {
+  repeatOnClosedConnection();
   await allowManySignUps(stage.net);
   await fillLog(stage, "new-patient", ENTRIES / 10);
   await fillLog(stage, "old-patient", ENTRIES);
