@@ -9,10 +9,18 @@ import { commands } from "../../sdk/javascript/test/network.js";
 import { check } from "./stage.js";
 import { officeDay } from "./stories/office.js";
 
-const GUIDE = readFileSync(new URL("../../docs/guides/records-office.md", import.meta.url), "utf8");
-/** Only a witness approves a link, and here HospitalB is none. */
-const ADAPTED = GUIDE.replace("proof.txt --as registrar-b", "proof.txt --as registrar-insurer");
-const BLOCKS = Array.from(ADAPTED.matchAll(/```sh\n(.*?)```/gs), (found) => found[1]);
+const guide = (name) => readFileSync(new URL(`../../docs/guides/${name}.md`, import.meta.url), "utf8");
+const blocksOf = (text) => Array.from(text.matchAll(/```sh\n(.*?)```/gs), (found) => found[1]);
+/** The office's guide refers to the auditor's for this task. */
+const REVIEW = blocksOf(guide("auditor"))
+  .find((it) => it.includes("emergency review"))
+  .replaceAll("--as auditor", "--as officer-1");
+const BLOCKS = blocksOf(
+  guide("records-office")
+    // Only a witness approves a link, and here HospitalB is none.
+    .replace("proof.txt --as registrar-b", "proof.txt --as registrar-insurer")
+    .replace("## Review emergency accesses", () => `\`\`\`sh\n${REVIEW}\`\`\``),
+);
 
 await check(async (stage) => {
   const { net } = stage;
