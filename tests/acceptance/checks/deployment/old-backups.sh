@@ -16,17 +16,16 @@ has_current_crl() {
   operations Clinic peer /metrics | awk -v now="$(date +%s)" '/^carecord_crl_next_update/ && $2 > now { found = 1 } END { exit !found }'
 }
 
-back_up_without() {
-  rm -rf incomplete Clinic/$VAULT/contents/*/"$1"
-  refused "this backup is incomplete" on Clinic backup create --to incomplete --passphrase-file passphrase
-}
-
 back_up_incomplete_vault() {
   local cid
   echo "a letter" > letter.txt
   cid=$(on Clinic record add letter.txt --as nora -o json | jq -r .record.cid)
-  # A vault checks each new record soon after its commit, and would fetch the missing copy again.
-  eventually back_up_without "$cid"
+  for _ in {1..10}; do
+    rm -rf incomplete Clinic/$VAULT/contents/*/"$cid"
+    refused "this backup is incomplete" on Clinic backup create --to incomplete --passphrase-file passphrase && break
+    # A vault checks each new record soon after its commit, and may have fetched the copy again. Only that excuses the success.
+    ls incomplete/*/$VAULT/contents/*/"$cid"
+  done
   refused "this backup is incomplete" carecord backup verify incomplete/*
 }
 
