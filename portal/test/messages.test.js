@@ -21,6 +21,14 @@ test("conversations follow the ledger's time, and a sender's time only within on
   ]);
 });
 
+test("a conversation begins with its first message, even if a reply of the same second has no time", () => {
+  const first = message(9, 10, { topic: { text: "Dose" }, sent: "2027-01-01T00:00:00.100Z" });
+  const reply = message(1, 10, replyTo(first.record.id));
+  assert.deepEqual(conversationsIn([reply, first]), [
+    { id: first.record.id, subject: "Dose", messages: [first, reply] },
+  ]);
+});
+
 test("malformed messages stay in the general conversation", () => {
   for (const content of [null, [], { payload: 1, topic: 2, partOf: [null] }, replyTo("../account")]) {
     const { conversation, parts } = message(1, 1, content);

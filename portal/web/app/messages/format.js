@@ -48,7 +48,11 @@ export function conversationsIn(messages) {
   for (const message of [...messages].sort(oldestFirst)) {
     const id = message.conversation;
     const conversation = found.get(id) ?? { id, subject: message.subject, messages: [] };
-    conversation.messages.push(message);
+    // A reply's own time may be missing or wrong, but it cannot precede the message that it names.
+    if (message.record.id === id) {
+      conversation.subject = message.subject;
+      conversation.messages.unshift(message);
+    } else conversation.messages.push(message);
     found.delete(id);
     found.set(id, conversation);
   }
