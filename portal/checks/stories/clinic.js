@@ -25,7 +25,6 @@ export async function newPatient(stage, name) {
   return patient;
 }
 
-/** By default of another hospital than the patients. */
 /** The portal reads its network directory at most once a second, and a page looks each name up only once. */
 async function waitUntilListed(stage, { id, login }) {
   const portal = await Portal.at(stage.net.url);
@@ -38,6 +37,7 @@ async function waitUntilListed(stage, { id, login }) {
   }
 }
 
+/** By default of another hospital than the patients. */
 export async function newDoctor(stage, hospital = "B") {
   const doctor = await user(stage, unique("doctor"), `Hospital${hospital}`, "practitioner");
   await stage.net.run("visit", "qualify", doctor.login, "dermatology", "--as", `registrar-${hospital.toLowerCase()}`);
