@@ -14,8 +14,9 @@ install -D --strip "$program" "$root/usr/bin/carecord"
 gzip -9n "$root"/usr/share/man/man1/*
 cp -r docs/. "$root/usr/share/doc/carecord"
 
-# The commit's time orders packages of one version.
+# Debian sorts 0.5.0~dev before 0.5.0, but 0.5.0-dev after it. The commit's time orders packages of one version.
 read -r _ version _ < <("$program" --version)
+version=${version//-/\~}
 version+=+$(TZ=UTC git log -1 --date=format-local:%Y%m%d.%H%M%S --format=%cd)
 maintainer="${DEBFULLNAME:-The Carecord project} <${DEBEMAIL:-$(git log -1 --format=%ae)}>"
 printf 'carecord (%s) unstable; urgency=medium\n\n  * See NEWS.gz for the changes.\n\n -- %s  %s\n' \

@@ -6,7 +6,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . scripts/env.sh
-releases=(543fc2c 145e6ad 6a5fa75)
+releases=(543fc2c 145e6ad 6a5fa75 afdb3a80)
 # The checked crates and their directories. A release is compared on those that it contains.
 declare -A crates=(
   [carecord-chaincode]=chaincode
