@@ -9,6 +9,7 @@ pub mod metrics;
 pub mod operations;
 pub mod otlp;
 mod process;
+pub mod resources;
 pub mod stages;
 
 pub use metrics::{

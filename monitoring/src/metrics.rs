@@ -101,6 +101,7 @@ impl Registry {
             .with_label_values(&[FABRIC_LEVEL])
             .set(1);
         registry.register(crate::process::ProcessCollector::new());
+        registry.register(crate::resources::ResourceCollector::new());
         registry
     }
 

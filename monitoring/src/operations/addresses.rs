@@ -6,9 +6,12 @@ use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
+use crate::resources::{self, Limited, Resource};
+
 /// Counts the open connections of each address.
 pub(super) struct Addresses {
     limit: usize,
+    total_limit: usize,
     open: Mutex<HashMap<IpAddr, usize>>,
 }
 
@@ -21,9 +24,11 @@ pub(super) struct Place {
 // === impl Addresses ===
 
 impl Addresses {
-    /// With `limit` places for each address.
-    pub(super) fn new(limit: usize) -> Arc<Self> {
-        Arc::new(Self { limit, open: Mutex::default() })
+    /// With `limit` places for each address, of a listener that serves `total_limit` connections.
+    pub(super) fn new(limit: usize, total_limit: usize) -> Arc<Self> {
+        let addresses = Arc::new(Self { limit, total_limit, open: Mutex::default() });
+        resources::watch(Resource::Connections, &addresses);
+        addresses
     }
 
     /// A place for a connection from `address`; `None` if it has as many as it may have.
@@ -40,6 +45,12 @@ impl Addresses {
 
     fn locked(&self) -> MutexGuard<'_, HashMap<IpAddr, usize>> {
         self.open.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Limited for Addresses {
+    fn usage_ratio(&self) -> f64 {
+        resources::shared_ratio(self.locked().values().copied(), self.limit, self.total_limit)
     }
 }
 
@@ -71,13 +82,15 @@ mod tests {
     #[test]
     fn an_address_has_its_share_and_an_ipv6_network_counts_as_one() {
         let address = |text: &str| text.parse::<IpAddr>().expect("an address");
-        let addresses = Addresses::new(1);
+        let addresses = Addresses::new(1, 4);
         let held = addresses.place(address("2001:db8::1"));
         assert!(held.is_some());
+        assert_eq!(addresses.usage_ratio(), 1.0);
         assert!(addresses.place(address("2001:db8::2")).is_none());
         assert!(addresses.place(address("2001:db8:0:1::1")).is_some());
         drop(held);
         assert!(addresses.place(address("2001:db8::2")).is_some());
+        assert_eq!(addresses.usage_ratio(), 0.0);
         assert!(addresses.locked().is_empty(), "nothing is left of those who went");
     }
 }

@@ -68,7 +68,7 @@ pub async fn serve_within(
     routes: Router,
 ) {
     let permits = Arc::new(Semaphore::new(bounds.connections));
-    let addresses = Addresses::new(bounds.per_address);
+    let addresses = Addresses::new(bounds.per_address, bounds.connections);
     let mut connections = JoinSet::new();
     loop {
         while connections.try_join_next().is_some() {}

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use carecord_comm::{Quota, QuotaPermit};
 use carecord_health::ids::KeyHash;
+use carecord_monitoring::resources::{self, Resource};
 use parking_lot::Mutex;
 
 use crate::Error;
@@ -29,7 +30,9 @@ pub(crate) struct Place {
 
 impl Default for Transfers {
     fn default() -> Self {
-        Self { quota: Quota::new(TRANSFERS_MAX), under_way: Mutex::default() }
+        let quota = Quota::new(TRANSFERS_MAX);
+        resources::watch(Resource::Streams, &quota);
+        Self { quota, under_way: Mutex::default() }
     }
 }
 

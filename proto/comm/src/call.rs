@@ -111,10 +111,10 @@ impl Calls {
         let limits = limits
             .calls_per_service
             .iter()
-            .map(|(service, limit)| (*service, Places::new(service, *limit)))
+            .map(|(service, limit)| (*service, Places::watched(service, *limit)))
             .collect();
         let inbound = Inbound::default();
-        let ending = Places::new("gateway.Gateway", ENDING_CALLS);
+        let ending = Places::watched("gateway.Gateway", ENDING_CALLS);
         Self {
             callers: Callers::new(),
             routes,

@@ -9,6 +9,7 @@ use tokio_rustls::{TlsConnector, client::TlsStream};
 use tonic::{codegen::http::Uri, transport::Channel};
 use tower::{ServiceExt, service_fn};
 
+use crate::counted::{Counted, Side};
 use crate::{ClientTls, Error, gathered::Gathered, limits};
 
 /// Where and how to reach a node.
@@ -48,6 +49,7 @@ pub fn dial_reloading(
             tokio::time::timeout(limits::CONNECT_TIMEOUT, connect(target, tls, name))
                 .await
                 .unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()))
+                .map(|stream| Counted::new(stream, Side::Client, limits::CALLS_PER_CONNECTION))
                 .map(|stream| TokioIo::new(Gathered::new(stream)))
         }
     });

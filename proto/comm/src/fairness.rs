@@ -10,6 +10,7 @@ use std::{
     time::Duration,
 };
 
+use carecord_monitoring::resources::{self, Limited, Resource};
 use tokio::{sync::Notify, time::Instant};
 
 use crate::{
@@ -20,6 +21,7 @@ use crate::{
 /// Counts the open connections of each address.
 pub(crate) struct Addresses {
     limit: usize,
+    total_limit: usize,
     open: Mutex<HashMap<IpAddr, usize>>,
 }
 
@@ -63,8 +65,14 @@ pub(crate) struct ActiveCall(Arc<Activity>);
 // === impl Addresses ===
 
 impl Addresses {
-    pub(crate) fn new(limit: usize) -> Arc<Self> {
-        Arc::new(Self { limit, open: Mutex::default() })
+    pub(crate) fn new(limits: &Limits) -> Arc<Self> {
+        let addresses = Arc::new(Self {
+            limit: limits.connections_per_address,
+            total_limit: limits.connections,
+            open: Mutex::default(),
+        });
+        resources::watch(Resource::Connections, &addresses);
+        addresses
     }
 
     /// A place for a connection from `address`; `None` if it has as many as it may have.
@@ -77,6 +85,12 @@ impl Addresses {
         }
         all.insert(address, open + 1);
         Some(AddressPlace { addresses: Arc::clone(self), address })
+    }
+}
+
+impl Limited for Addresses {
+    fn usage_ratio(&self) -> f64 {
+        resources::shared_ratio(locked(&self.open).values().copied(), self.limit, self.total_limit)
     }
 }
 
@@ -106,7 +120,7 @@ pub(crate) fn network_of(address: IpAddr) -> IpAddr {
 impl ConnectionShare {
     pub(crate) fn new(limits: &Limits, address: IpAddr, activity: Arc<Activity>) -> Self {
         let share = |(service, places): &(&'static str, usize)| {
-            (*service, Places::new(service, places.div_ceil(CONNECTION_SHARE_DIVISOR)))
+            (*service, Places::watched(service, places.div_ceil(CONNECTION_SHARE_DIVISOR)))
         };
         let services = limits.calls_per_service.iter().map(share).collect();
         let inbound = ConnectionInbound::default();

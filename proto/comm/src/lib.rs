@@ -7,6 +7,7 @@ pub mod ahead;
 mod any_certificate;
 mod call;
 mod callers;
+mod counted;
 pub mod dial;
 mod fairness;
 mod gathered;

@@ -75,6 +75,8 @@ pub(crate) const UNSEEN_RESETS: usize = 1024;
 const ADDRESS_SHARE_DIVISOR: usize = 4;
 /// ... but at least this many: several nodes and clients may share a host.
 const MIN_CONNECTIONS_PER_ADDRESS: usize = 64;
+/// Calls at once on one connection.
+pub(crate) const CALLS_PER_CONNECTION: u32 = 4096;
 /// Connections of a server at once.
 const CONNECTIONS: usize = 4096;
 /// How many methods get series of their own; a caller that makes names up lands in `unknown`.
@@ -110,7 +112,7 @@ impl Default for Limits {
             connections: CONNECTIONS,
             connections_per_address: (CONNECTIONS / ADDRESS_SHARE_DIVISOR)
                 .max(MIN_CONNECTIONS_PER_ADDRESS),
-            calls_per_connection: 4096,
+            calls_per_connection: CALLS_PER_CONNECTION,
             handshake_timeout: Duration::from_secs(10),
             first_call_timeout: Duration::from_secs(30),
             idle_timeout: Duration::from_secs(15 * 60),

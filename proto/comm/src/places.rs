@@ -5,6 +5,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use carecord_monitoring::resources::{self, Limited, Resource};
 use parking_lot::Mutex;
 use tonic::Status;
 
@@ -71,6 +72,13 @@ impl Places {
         Arc::new(Self { service, limit, state: Mutex::default() })
     }
 
+    /// The same for a limit whose usage the metrics report.
+    pub(crate) fn watched(service: &'static str, limit: usize) -> Arc<Self> {
+        let places = Self::new(service, limit);
+        resources::watch(Resource::Streams, &places);
+        places
+    }
+
     /// A place, if one is free for a call of this stage.
     pub(crate) fn take(self: &Arc<Self>, stage: Stage, now: Instant) -> Option<Taken> {
         let State { taken, crowd } = &mut *self.state.lock();
@@ -103,6 +111,12 @@ impl Places {
         ));
         status.metadata_mut().insert(PUSHBACK, (wait.as_millis() as u64).into());
         status
+    }
+}
+
+impl Limited for Places {
+    fn usage_ratio(&self) -> f64 {
+        resources::ratio(self.state.lock().taken, self.limit)
     }
 }
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use carecord_monitoring::resources::{self, Limited};
 use parking_lot::Mutex;
 
 /// An organisation may hold this many times what it leaves free. Alone, it gets three quarters of the capacity.
@@ -41,6 +42,16 @@ impl Quota {
     }
 }
 
+impl Limited for Quota {
+    /// How near the organisation that holds the most is to being refused.
+    fn usage_ratio(&self) -> f64 {
+        let held = self.held.lock();
+        let free = self.capacity - held.values().sum::<usize>();
+        let largest = held.values().copied().max().unwrap_or_default();
+        resources::ratio(largest * (HELD_PER_FREE + 1), (largest + free) * HELD_PER_FREE)
+    }
+}
+
 impl Drop for QuotaPermit {
     fn drop(&mut self) {
         if let Some(own) = self.quota.held.lock().get_mut(&self.msp_id) {
@@ -61,5 +72,15 @@ mod tests {
         assert_eq!(held.each_ref().map(Vec::len), [48, 12, 3]);
         drop(held);
         assert_eq!(fill("C").len(), 48);
+    }
+
+    #[test]
+    fn the_usage_ratio_is_1_when_an_organisation_is_refused() {
+        let quota = Quota::new(64);
+        let _half = quota.take("A", 24);
+        assert_eq!(quota.usage_ratio(), 0.5);
+        let _rest = quota.take("A", 24);
+        assert_eq!(quota.usage_ratio(), 1.0);
+        assert!(quota.take("A", 1).is_none());
     }
 }

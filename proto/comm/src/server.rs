@@ -24,6 +24,7 @@ use tonic::{codegen::http, service::Routes};
 use crate::{
     Error, Limits, Reservations, ServerTls,
     call::Calls,
+    counted::{Counted, Side},
     fairness::{Activity, Addresses, Connection, ConnectionShare},
     gathered::Gathered,
     limits,
@@ -152,7 +153,7 @@ impl Server {
         let (stop, stopped) = watch::channel(false);
         let calls = Calls::new(routes.prepare(), &self.limits, self.metrics, reservations);
         let http = http_builder(&self.limits);
-        let addresses = Addresses::new(self.limits.connections_per_address);
+        let addresses = Addresses::new(&self.limits);
         let calls = Arc::new(calls);
         let shared = Shared { tls: self.tls, limits: self.limits, addresses, calls, http };
         let task = tokio::spawn(accept(listener, Arc::new(shared), stopped));
@@ -280,6 +281,7 @@ async fn converse<S>(
     });
     let _open = calls.connection();
     let activity = Arc::clone(&share.activity);
+    let stream = Counted::new(stream, Side::Server, shared.limits.calls_per_connection);
     let connection = shared.http.serve_connection(TokioIo::new(Gathered::new(stream)), service);
     tokio::pin!(connection);
     let ended = tokio::select! {
