@@ -91,9 +91,8 @@ pub(crate) async fn confirm(peer: &Peer, channel: &Channel) -> Option<Instant> {
     orderers.sort_by_cached_key(|orderer| orderer.presence.is_silent());
     for orderer in orderers {
         let asked = Instant::now();
-        let Ok(Some(newest)) = timeout(WAIT, newest(peer, channel, &orderer)).await else {
-            continue;
-        };
+        let answer = newest_block(peer, channel, &orderer, Asked::WithLeader);
+        let Ok(Some(newest)) = timeout(WAIT, answer).await else { continue };
         let mut height = channel.height();
         let caught_up = height.wait_for(|height| *height > newest);
         return matches!(timeout(INTERVAL, caught_up).await, Ok(Ok(_))).then_some(asked);
@@ -101,14 +100,31 @@ pub(crate) async fn confirm(peer: &Peer, channel: &Channel) -> Option<Instant> {
     None
 }
 
-/// The number of an orderer's newest block. An orderer without a leader or a vote may be behind, and does not answer.
-async fn newest(peer: &Peer, channel: &Channel, orderer: &Orderer) -> Option<u64> {
+/// Which orderers are to answer.
+#[derive(Clone, Copy)]
+pub(crate) enum Asked {
+    /// Not one without a leader or a vote, which may be behind.
+    WithLeader,
+    Any,
+}
+
+/// The number of an orderer's newest block.
+pub(crate) async fn newest_block(
+    peer: &Peer,
+    channel: &Channel,
+    orderer: &Orderer,
+    asked: Asked,
+) -> Option<u64> {
+    let error_response = match asked {
+        Asked::WithLeader => SeekErrorResponse::Strict,
+        Asked::Any => SeekErrorResponse::BestEffort,
+    };
     let newest = || Some(SeekPosition { r#type: Some(seek_position::Type::Newest(SeekNewest {})) });
     let seek = SeekInfo {
         start: newest(),
         stop: newest(),
         behavior: SeekBehavior::FailIfNotReady as i32,
-        error_response: SeekErrorResponse::Strict as i32,
+        error_response: error_response as i32,
         content_type: SeekContentType::HeaderWithSig as i32,
     };
     let request = requiring_leader(tokio_stream::once(puller::signed(peer, channel, &seek).ok()?));

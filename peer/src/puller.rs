@@ -1,17 +1,17 @@
 //! The puller: follows one orderer of a channel after the other and brings its blocks to the committer.
 //!
 //! Place in the flow: between the orderer's deliver service and `committer.rs`. A source that ends or sends a bad block is
-//! left for the next one, after a pause that grows while nothing is gained. One that has had no block for a while is left
-//! too, without a pause and without a word in the log: mostly there is none, but it may be cut off from the others.
-//! One that answers no probe is left after a second. The organisation's own orderer takes each turn for as long as it is current.
+//! left for the next one, after a pause that grows while nothing is gained. One that answers no probe is left after a second.
+//! `sources.rs` decides when one is left that has not failed. A peer of an idle channel keeps its one stream open.
 //!
 //! An organisation that is removed never gets the block that says so. Its peer learns it from the orderers, who all refuse
 //! it; from then on until one serves it again the channel is shut out, and the endorser answers nobody.
 
-mod nearest;
+mod sources;
 
-use std::{sync::Arc, time::Duration};
+use std::{pin::pin, sync::Arc, time::Duration};
 
+use carecord_comm::streams;
 use carecord_proto::{
     common::Status as Delivered,
     envelope::{self, SeekHeader},
@@ -22,8 +22,8 @@ use carecord_proto::{
         seek_position,
     },
 };
+use futures::TryStreamExt;
 use tokio::{sync::mpsc, task::JoinHandle};
-use tokio_stream::StreamExt;
 
 use crate::{
     channel::Channel,
@@ -37,8 +37,8 @@ use crate::{
 /// The first pause after a source was lost, and the longest.
 const PAUSES: (Duration, Duration) = (Duration::from_millis(50), Duration::from_secs(2));
 
-/// How long a source may have no block before the next is asked.
-const SILENCE: Duration = Duration::from_secs(10);
+/// After this time without a block, the ledger frees its memory, and the orderers are asked whether they have one.
+const QUIET_PERIOD: Duration = Duration::from_secs(10);
 
 /// When blocks stop for so long the leader may be gone, and all orderers are probed: a transaction that has just waited for a silent
 /// host's peer should not wait for its orderer too.
@@ -51,8 +51,10 @@ enum Left {
     Source(String),
     #[error("it refuses this peer (FORBIDDEN)")]
     Forbidden,
-    #[error("it had no block for {} s", SILENCE.as_secs())]
-    Silent,
+    #[error("it has not sent a block that exists")]
+    Behind,
+    #[error("the channel's orderers or their connections have changed")]
+    Reconfigured,
     #[error("it answers no probe")]
     Unreached,
     #[error("the organisation's own orderer is current")]
@@ -81,13 +83,13 @@ pub(crate) async fn pull(peer: Arc<Peer>, channel: Arc<Channel>) {
             // The own orderer may be the one that has failed.
             let own = match has_failed {
                 true => None,
-                false => nearest::instead_of(&peer, &channel, orderer).await,
+                false => sources::own_instead_of(&peer, &channel, orderer).await,
             };
             let orderer = own.as_ref().unwrap_or(orderer);
             let (before, begun) = (channel.ledger().height(), tokio::time::Instant::now());
             let Err(left) = follow(&peer, &channel, orderer, was_unreached).await;
             was_unreached = matches!(left, Left::Unreached);
-            has_failed = !matches!(left, Left::Silent | Left::Distant);
+            has_failed = !matches!(left, Left::Behind | Left::Distant | Left::Reconfigured);
             if let Left::Stop(stop @ (Stop::Halted(reason) | Stop::Storage(reason))) = &left {
                 tracing::error!(channel = channel.id(), reason, "channel halted");
                 channel.halt(reason.clone());
@@ -101,11 +103,11 @@ pub(crate) async fn pull(peer: Arc<Peer>, channel: Arc<Channel>) {
             let is_served = !has_failed || channel.ledger().height() > before;
             tell_shut_out(&channel, !is_served && (refusals == asked || channel.is_shut_out()));
             if !has_failed {
-                tracing::debug!(channel = channel.id(), orderer = address, "source silent");
-                if channel.ledger().height() > before {
-                    rest(&channel).await;
-                }
+                tracing::debug!(channel = channel.id(), orderer = address, reason = %left, "source left");
                 pause = PAUSES.0;
+                if matches!(left, Left::Reconfigured) {
+                    break;
+                }
                 continue;
             }
             if channel.is_shut_out() {
@@ -113,7 +115,7 @@ pub(crate) async fn pull(peer: Arc<Peer>, channel: Arc<Channel>) {
             } else {
                 tracing::warn!(channel = channel.id(), orderer = address, reason = %left, "source left");
             }
-            if channel.ledger().height() > before {
+            if channel.ledger().height() > before || begun.elapsed() > QUIET_PERIOD {
                 pause = PAUSES.0;
             }
             // From the start of the attempt: a source that was followed for long is replaced at once, as is a silent one.
@@ -130,13 +132,20 @@ pub(crate) async fn pull(peer: Arc<Peer>, channel: Arc<Channel>) {
     }
 }
 
-/// Lets the ledger rest after its last block. If that fails, the next block does too, and halts the channel.
-async fn rest(channel: &Channel) {
+/// The next block to commit. If none comes soon, the ledger rests. If that fails, the next block does too, and halts the channel.
+async fn next_or_rest(
+    arriving: &mut mpsc::Receiver<Arriving>,
+    channel: &Channel,
+) -> Option<Arriving> {
+    if let Ok(block) = tokio::time::timeout(QUIET_PERIOD, arriving.recv()).await {
+        return block;
+    }
     let ledger = Arc::clone(channel.ledger());
     ledger.forget();
     if let Ok(Err(error)) = tokio::task::spawn_blocking(move || ledger.rest()).await {
         tracing::warn!(channel = channel.id(), %error, "state was not brought to the disk");
     }
+    arriving.recv().await
 }
 
 /// Notes whether the channel is shut out, and says so once.
@@ -161,27 +170,28 @@ fn tell_shut_out(channel: &Channel, is_shut_out: bool) {
 async fn follow(
     peer: &Arc<Peer>,
     channel: &Arc<Channel>,
-    orderer: &Orderer,
+    orderer: &Arc<Orderer>,
     mut is_patient: bool,
 ) -> Result<std::convert::Infallible, Left> {
     let start = channel.ledger().height();
     let seek = seek(peer, channel, start).map_err(Left::Source)?;
-    // The request stays open after the one envelope; closing it would end the stream of blocks.
-    let request = tokio_stream::once(seek).chain(tokio_stream::pending());
     let mut client = orderer.client();
-    // Some orderers answer nothing, not even headers, before the next block.
-    let opened = awaited(orderer, is_patient, client.deliver(request)).await?;
-    let mut blocks =
-        opened.map_err(|status| Left::Source(status.message().to_owned()))?.into_inner();
+    // Some orderers answer nothing, not even headers, before the next block. So opening is part of waiting for the first.
+    let opening = streams::open(seek, |requests| client.deliver(requests));
+    let mut blocks = pin!(futures::stream::once(opening).try_flatten());
     tracing::debug!(channel = channel.id(), orderer = orderer.node.address, start, "following");
     let (hand_over, mut committing) = committing(peer, channel);
-    let mut is_distant = Box::pin(nearest::returns(peer, channel, orderer));
+    let mut replaced = Box::pin(sources::replaced(peer, channel, orderer));
+    let mut next = start;
     loop {
         let response = tokio::select! {
+            biased;
             // A bad block or a halt is learnt from the committing side.
             ended = &mut committing => return Err(ended_with(ended)),
-            response = awaited(orderer, is_patient, blocks.message()) => response,
-            () = &mut is_distant => Err(Left::Distant),
+            left = &mut replaced => Err(left),
+            response = blocks.try_next() => Ok(response),
+            () = unreachable(orderer, is_patient) => Err(Left::Unreached),
+            left = sources::overtaken(peer, channel, orderer, next) => Err(left),
             never = doubt_orderers(peer, channel) => match never {},
         };
         is_patient = false;
@@ -202,6 +212,7 @@ async fn follow(
         match response.r#type {
             Some(Type::Block(block)) => {
                 tell_shut_out(channel, false);
+                next += 1;
                 let arriving = Arriving::new(channel, block);
                 if hand_over.send(arriving).await.is_err() {
                     return Err(ended_with(committing.await));
@@ -227,17 +238,12 @@ async fn doubt_orderers(peer: &Peer, channel: &Channel) -> std::convert::Infalli
     std::future::pending().await
 }
 
-/// What an orderer sends next, unless it has nothing for long or cannot be reached.
-async fn awaited<T>(
-    orderer: &Orderer,
-    is_patient: bool,
-    next: impl Future<Output = T>,
-) -> Result<T, Left> {
-    tokio::select! {
-        biased;
-        next = tokio::time::timeout(SILENCE, next) => next.map_err(|_| Left::Silent),
-        () = orderer.presence.silence(), if !is_patient => Err(Left::Unreached),
+/// Ends when an orderer answers no probe.
+async fn unreachable(orderer: &Orderer, is_patient: bool) {
+    if is_patient {
+        tokio::time::sleep(QUIET_PERIOD).await;
     }
+    orderer.presence.silence().await;
 }
 
 type Committing = JoinHandle<Result<(), Stop>>;
@@ -247,7 +253,7 @@ fn committing(peer: &Arc<Peer>, channel: &Arc<Channel>) -> (mpsc::Sender<Arrivin
     let (hand_over, mut arriving) = mpsc::channel::<Arriving>(BLOCKS_AHEAD);
     let (peer, channel) = (Arc::clone(peer), Arc::clone(channel));
     let task = tokio::spawn(async move {
-        while let Some(block) = arriving.recv().await {
+        while let Some(block) = next_or_rest(&mut arriving, &channel).await {
             on_block(&peer, &channel, block).await?;
         }
         Ok(())

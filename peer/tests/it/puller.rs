@@ -1,5 +1,6 @@
 //! Blocks on their way in: bad ones, lost orderers, and a peer that was away.
 
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use carecord_proto::block;
@@ -83,6 +84,20 @@ async fn an_orderer_that_has_no_more_blocks_than_it_had_is_left_for_one_that_has
         tokio::time::sleep(Duration::from_millis(500)).await;
     }
     panic!("the peer stays with an orderer that has nothing");
+}
+
+#[tokio::test]
+async fn an_idle_channel_keeps_its_one_block_stream() {
+    let world = World::new(&["AMSP"]).await;
+    world.solo.order(vec![odd("before")]);
+    world.caught_up(0).await;
+    let opened = world.solo.streams.load(Ordering::SeqCst);
+
+    // The peer asks for the height when it has noticed the silence.
+    wait_until(|| world.solo.questions.load(Ordering::SeqCst) > 0).await;
+    world.solo.order(vec![odd("after")]);
+    world.caught_up(0).await;
+    assert_eq!(world.solo.streams.load(Ordering::SeqCst), opened);
 }
 
 #[tokio::test]

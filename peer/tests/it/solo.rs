@@ -1,6 +1,6 @@
 //! An orderer of one node without consensus: it cuts a block for each envelope, signs it and delivers.
 
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -40,6 +40,9 @@ pub(crate) struct Solo {
     mood: Arc<Mutex<Mood>>,
     spoil: Arc<Mutex<Option<fn(&mut Block)>>>,
     forbids: Arc<AtomicBool>,
+    /// How many block streams were opened, and how often the height was asked for.
+    pub(crate) streams: Arc<AtomicUsize>,
+    pub(crate) questions: Arc<AtomicUsize>,
 }
 
 impl Solo {
@@ -51,6 +54,8 @@ impl Solo {
             mood: Arc::default(),
             spoil: Arc::default(),
             forbids: Arc::default(),
+            streams: Arc::default(),
+            questions: Arc::default(),
         }
     }
 
@@ -193,12 +198,19 @@ impl AtomicBroadcast for Solo {
         let opened = carecord_proto::envelope::Opened::open(&envelope)
             .map_err(|error| Status::invalid_argument(error.to_string()))?;
         let seek = SeekInfo::decode(opened.payload.data).unwrap_or_default();
-        let Some(seek_position::Type::Specified(at)) = seek.start.and_then(|start| start.r#type)
-        else {
-            return Err(Status::invalid_argument("start"));
-        };
         let (out, blocks) = mpsc::channel(1);
-        tokio::spawn(self.clone().deliver_from(at.number, out));
+        match seek.start.and_then(|start| start.r#type) {
+            Some(seek_position::Type::Specified(at)) => {
+                self.streams.fetch_add(1, Ordering::SeqCst);
+                tokio::spawn(self.clone().deliver_from(at.number, out));
+            }
+            Some(seek_position::Type::Newest(_)) => {
+                self.questions.fetch_add(1, Ordering::SeqCst);
+                let newest = Type::Block(self.block(self.height() - 1));
+                out.try_send(Ok(DeliverResponse { r#type: Some(newest) })).unwrap();
+            }
+            _ => return Err(Status::invalid_argument("start")),
+        }
         Ok(ReceiverStream::new(blocks).into())
     }
 }

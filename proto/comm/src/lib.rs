@@ -24,6 +24,7 @@ mod quota;
 mod refusals;
 mod server;
 pub mod status;
+pub mod streams;
 pub mod tls;
 mod turns;
 

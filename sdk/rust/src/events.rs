@@ -1,7 +1,7 @@
 //! Streams of chaincode events and of blocks, with the place to go on from.
 
-use carecord_comm::MAX_MESSAGE_BYTES;
 use carecord_comm::protos::deliver_client::DeliverClient;
+use carecord_comm::{MAX_MESSAGE_BYTES, streams};
 use carecord_proto::common::Envelope;
 use carecord_proto::envelope::SeekHeader;
 use carecord_proto::gateway::{ChaincodeEventsRequest, SignedChaincodeEventsRequest};
@@ -9,7 +9,7 @@ use carecord_proto::orderer::{
     SeekInfo, SeekNewest, SeekNextCommit, SeekPosition, SeekSpecified, seek_position,
 };
 use carecord_proto::protos::{ChaincodeEvent, DeliverResponse};
-use futures::{Stream, StreamExt, TryStreamExt};
+use futures::{Stream, TryStreamExt};
 use prost::Message;
 use tonic::transport::Channel;
 
@@ -76,8 +76,10 @@ pub(crate) async fn blocks(
     start: Start,
 ) -> Result<impl Stream<Item = Result<DeliverResponse, Error>> + use<>, Error> {
     let seek = &seek(network, start)?;
-    let open = |peer| async move { deliver(peer).deliver(kept_open(seek.clone())).await };
-    let stream = network.gateway.lines.ask(open).await.map_err(failed)?.into_inner();
+    let open = |peer| {
+        streams::open(seek.clone(), |requests| async move { deliver(peer).deliver(requests).await })
+    };
+    let stream = network.gateway.lines.ask(open).await.map_err(failed)?;
     Ok(stream.map_err(failed))
 }
 
@@ -87,8 +89,12 @@ pub(crate) async fn filtered_blocks(
     start: Start,
 ) -> Result<impl Stream<Item = Result<DeliverResponse, Error>> + use<>, Error> {
     let seek = &seek(network, start)?;
-    let open = |peer| async move { deliver(peer).deliver_filtered(kept_open(seek.clone())).await };
-    let stream = network.gateway.lines.ask(open).await.map_err(failed)?.into_inner();
+    let open = |peer| {
+        streams::open(seek.clone(), |requests| async move {
+            deliver(peer).deliver_filtered(requests).await
+        })
+    };
+    let stream = network.gateway.lines.ask(open).await.map_err(failed)?;
     Ok(stream.map_err(failed))
 }
 
@@ -116,11 +122,6 @@ fn seek(network: &Network, start: Start) -> Result<Envelope, Error> {
     let payload = carecord_proto::envelope::seek_payload(header, &seek);
     let signature = network.gateway.sign(&payload)?;
     Ok(Envelope { payload, signature })
-}
-
-/// As the official SDKs keep it.
-fn kept_open(seek: Envelope) -> impl Stream<Item = Envelope> {
-    futures::stream::iter([seek]).chain(futures::stream::pending())
 }
 
 // === impl Start ===

@@ -205,6 +205,25 @@ fn no_library_unwraps_input_or_leaves_work_undone() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
+/// A request that never ends keeps its stream open after its responses are dropped. `carecord_comm::streams::open` ends both.
+#[test]
+fn no_request_stream_is_endless() {
+    let mut wrong = Vec::new();
+    let sources = sources(&ROOMS);
+    let test_modules = test_modules(&sources);
+    for (path, text) in &sources {
+        if path.starts_with("tests/") || is_test(path, &test_modules) {
+            continue;
+        }
+        for (number, line) in code(text) {
+            if line.contains("stream::pending") {
+                wrong.push(format!("{path}:{number}"));
+            }
+        }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
 #[test]
 fn only_one_crate_opens_rocksdb() {
     let sources = sources(&ROOMS);

@@ -4,6 +4,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use carecord_comm::MAX_MESSAGE_BYTES;
 use carecord_comm::orderer::atomic_broadcast_client::AtomicBroadcastClient;
+use carecord_comm::streams::{self, Responses};
 use carecord_proto::common::{Block, Envelope, Status};
 use carecord_proto::envelope::{self, SeekHeader};
 use carecord_proto::orderer::deliver_response::Type;
@@ -14,7 +15,6 @@ use carecord_proto::orderer::{
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use tokio_stream::StreamExt;
-use tonic::{Response, Streaming};
 
 use crate::Error;
 use crate::host::Host;
@@ -30,8 +30,8 @@ pub(super) struct Source {
 
 enum Answers {
     /// The request is under way.
-    Due(BoxFuture<'static, Result<Response<Streaming<DeliverResponse>>, tonic::Status>>),
-    Coming(Box<Streaming<DeliverResponse>>),
+    Due(BoxFuture<'static, Result<Responses<Envelope, DeliverResponse>, tonic::Status>>),
+    Coming(Box<Responses<Envelope, DeliverResponse>>),
 }
 
 // === impl Source ===
@@ -50,11 +50,10 @@ impl Source {
         let mut client = AtomicBroadcastClient::new(connection)
             .max_decoding_message_size(MAX_MESSAGE_BYTES)
             .max_encoding_message_size(MAX_MESSAGE_BYTES);
-        // The request stays open after the one envelope; closing it would end the stream of blocks.
-        let request = tokio_stream::once(seek).chain(tokio_stream::pending());
-        let mut due = async move { client.deliver(request).await }.boxed();
+        let mut due =
+            streams::open(seek, |requests| async move { client.deliver(requests).await }).boxed();
         let answers = match tokio::time::timeout(REACHED, &mut due).await {
-            Ok(response) => Answers::Coming(Box::new(response?.into_inner())),
+            Ok(response) => Answers::Coming(Box::new(response?)),
             Err(_) => Answers::Due(due),
         };
         Ok(Self { answers })
@@ -64,10 +63,10 @@ impl Source {
     pub(super) async fn next(&mut self) -> Result<Option<Block>, Error> {
         if let Answers::Due(due) = &mut self.answers {
             let response = due.await?;
-            self.answers = Answers::Coming(Box::new(response.into_inner()));
+            self.answers = Answers::Coming(Box::new(response));
         }
         match &mut self.answers {
-            Answers::Coming(answers) => block(answers.message().await?),
+            Answers::Coming(answers) => block(answers.try_next().await?),
             Answers::Due(_) => Ok(None),
         }
     }

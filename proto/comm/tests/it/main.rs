@@ -1,6 +1,7 @@
 //! Servers and clients over real sockets and real certificates.
 
 mod fairness;
+mod streams;
 
 use std::time::Duration;
 
