@@ -50,6 +50,7 @@ pub mod support;
 mod test_network;
 pub mod topology;
 mod vault_check;
+mod vault_losses;
 mod verdict;
 pub mod version;
 

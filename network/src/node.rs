@@ -7,6 +7,7 @@ pub(crate) mod application;
 pub(crate) mod background;
 mod backups;
 pub mod ca;
+mod channel_info;
 pub mod config;
 pub(crate) mod data;
 mod expiry;

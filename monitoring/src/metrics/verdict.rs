@@ -37,6 +37,15 @@ pub struct LogDamageMetrics {
 }
 
 impl AvailabilityMetrics {
+    /// Registers the descriptions of a node's channels {channel, kind, description}; once per registry.
+    pub fn channel_info(registry: &Registry) -> IntGaugeVec {
+        registry.int_gauge_vec(
+            "carecord_channel_info",
+            "Always 1. The labels give the channel's kind (main, home or circle) and its description in words.",
+            &["channel", "kind", "description"],
+        )
+    }
+
     /// Registers the metrics; once per registry.
     pub fn new(registry: &Registry) -> Self {
         let gauge = |name, help| registry.int_gauge_vec(name, help, &["channel"]);

@@ -1,5 +1,7 @@
 //! `carecord vault`.
 
+mod lost;
+
 use clap::{Args, Subcommand};
 use serde_json::json;
 
@@ -16,6 +18,8 @@ const DAMAGED: &str = "CR-VLT-023";
 pub(super) enum Vault {
     /// Check every encrypted record in the running vaults of this directory. Exits with 1 if any is damaged or missing.
     Verify(Verify),
+    /// List the records that no vault can complete, or acknowledge that some are lost for good.
+    Lost(lost::Lost),
 }
 
 #[derive(Debug, Args)]
@@ -32,7 +36,10 @@ pub(super) struct Verify {
 
 impl Vault {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
-        let Self::Verify(verify) = self;
+        let verify = match self {
+            Self::Verify(verify) => verify,
+            Self::Lost(lost) => return Box::pin(lost.run(output)).await,
+        };
         let session = Session::open(&verify.folder.dir)?;
         let check = Check { node: verify.node.as_deref(), repair: verify.repair };
         let (reports, failure) = check.reports(&session).await?;

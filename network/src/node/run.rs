@@ -72,6 +72,7 @@ pub fn run_with(
     Logs::watch(kind, &config, path, &observed.registry);
     if kind != Kind::Ca {
         super::backups::start(path, &observed.registry);
+        super::channel_info::start(path, &observed.registry);
     }
     let catch_up = CatchUp::new(path)?;
     let ended = runtime.block_on(match kind {

@@ -8,9 +8,9 @@ use carecord_channel::readers::Reader;
 use carecord_health::ids::KeyHash;
 use carecord_proto::carecord::vault::{
     CardsHeader, ChartHeader, CompareHeader, CustodianHeader, DeleteWrapsHeader, ErasuresHeader,
-    GetHeader, HandOverHeader, MergeHeader, PartsHeader, ProveHeader, PutHeader, PutWrapsHeader,
-    ReceiveHeader, RecoverHeader, RefusalsHeader, ReleaseShareHeader, ReleaseWrapHeader,
-    ReplicasHeader, SignedRequest, VerifyHeader,
+    GetHeader, HandOverHeader, LossesHeader, MergeHeader, PartsHeader, ProveHeader, PutHeader,
+    PutWrapsHeader, ReceiveHeader, RecoverHeader, RefusalsHeader, ReleaseShareHeader,
+    ReleaseWrapHeader, ReplicasHeader, SignedRequest, VerifyHeader,
 };
 use carecord_proto::common::msp_role::MspRoleType;
 use prost::Message;
@@ -161,6 +161,7 @@ header! {
     MergeHeader = "Merge",
     ReplicasHeader = "Replicas",
     VerifyHeader = "Verify",
+    LossesHeader = "Losses",
     RecoverHeader = "Recover",
     CompareHeader = "Compare",
     PartsHeader = "Parts",

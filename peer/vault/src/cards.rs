@@ -29,7 +29,11 @@ impl Inner {
         let CardsHeader { channel_id: ref channel, recipient_kid, step, .. } = caller.header;
         let mut answer = CardsResponse::default();
         match step.ok_or(Error::Malformed("no step is named"))? {
-            Step::Find(records) => answer.found = self.carded(channel, &ids(records)?)?,
+            Step::Find(records) => {
+                let records = ids(records)?;
+                answer.found = self.carded(channel, &records)?;
+                answer.lost = self.lost_for_readers(channel, &records)?;
+            }
             Step::Release(CardsAsked { ids, .. }) if ids.len() > WRAPS_PER_REQUEST => {
                 return Err(Error::TooManyWraps);
             }

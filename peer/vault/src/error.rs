@@ -68,6 +68,9 @@ pub enum Error {
     /// A write would be lost with one vault.
     #[error("CR-VLT-028 the record is not safe from the loss of one vault yet: {0}; try again")]
     Unprotected(String),
+    /// An acknowledgement of a record that the vault has not found to be lost.
+    #[error("CR-VLT-032 record {0} may still be repaired, so its loss cannot be acknowledged")]
+    NotLost(carecord_health::ids::Id),
     /// The peer could not sign a receipt.
     #[error("CR-VLT-026 the vault cannot sign: {0}")]
     Sign(#[from] carecord_msp::Error),
@@ -163,7 +166,7 @@ impl From<Error> for tonic::Status {
                 tracing::error!(%source, "the vault cannot sign");
                 Self::unavailable("CR-VLT-026 the vault cannot sign; its operator sees why")
             }
-            Error::NotRegistered | Error::DeletedSince | Error::OnHold => {
+            Error::NotRegistered | Error::DeletedSince | Error::OnHold | Error::NotLost(_) => {
                 Self::failed_precondition(text)
             }
             Error::NotGone | Error::Unprotected(_) | Error::Versions => Self::unavailable(text),

@@ -21,6 +21,8 @@ mod erasures;
 mod error;
 mod holders;
 pub mod limits;
+mod losses;
+mod members;
 mod moves;
 mod office;
 mod once;

@@ -116,6 +116,8 @@ pub(crate) const SHORT_RECORDS_PAUSE: std::time::Duration = std::time::Duration:
 pub(crate) const NEW_RECORD_GRACE: std::time::Duration = std::time::Duration::from_secs(5);
 /// For so many seconds after a deletion, a key share is not recovered: the other holders may not have the request yet.
 pub(crate) const DELETION_GRACE_SECONDS: i64 = 60;
+/// Bytes of the reason for which a loss is acknowledged, and of the name of who did it.
+pub const ACKNOWLEDGEMENT_BYTES_MAX: usize = 500;
 /// Bytes read after which one request of `vault verify` ends.
 pub const VERIFIED_BYTES_PER_ANSWER: u64 = 256 << 20;
 /// Faults found after which it ends.

@@ -21,7 +21,7 @@ pub(crate) struct Places {
     pub(crate) is_here: bool,
     /// Whether it is one of them while every organisation is reachable, so that it fetches a copy that it lacks.
     pub(crate) is_due_here: bool,
-    /// Whether this vault keeps it in any case: it is the home of the record.
+    /// Whether this vault keeps it in any case: it is the home of the record, or one of the providers was removed.
     pub(crate) is_home: bool,
 }
 
@@ -44,11 +44,16 @@ impl Inner {
     fn places_with(&self, kept: &Kept, home: &str) -> Places {
         let state = self.state(&kept.channel);
         let own = self.ledger.signer().msp_id().to_owned();
-        let neighbours = self.ledger.neighbours(&kept.channel);
+        let neighbours = self.neighbours(&kept.channel);
+        let members = self.members(&kept.channel);
+        let mut is_home = home == own;
         let placed = access::keepers(&state, &kept.record, kept.version);
         let placed = placed.map(|orgs| orgs.iter().map(ToString::to_string).collect::<Vec<_>>());
         let (ordered, wanted, is_here) = match placed {
-            Some(orgs) => {
+            Some(mut orgs) => {
+                // Until a removed provider is replaced, every copy that exists is needed.
+                is_home |= orgs.iter().any(|org| !members.contains(org));
+                orgs.retain(|org| members.contains(org));
                 let (wanted, is_here) = (orgs.len(), orgs.contains(&own));
                 (orgs, wanted, is_here)
             }
@@ -58,19 +63,14 @@ impl Inner {
                 names.push(&own);
                 let ordered = order(kept.cid.as_str(), home, &names);
                 // A circle has only two members, and its contents lack nothing with two copies.
-                let bundle = self.ledger.bundle(&kept.channel);
-                let members = bundle.and_then(|it| Some(it.application()?.organizations.len()));
-                (
-                    ordered.into_iter().map(str::to_owned).collect(),
-                    COPIES.min(members.unwrap_or(COPIES)),
-                    true,
-                )
+                let wanted = if members.is_empty() { COPIES } else { COPIES.min(members.len()) };
+                (ordered.into_iter().map(str::to_owned).collect(), wanted, true)
             }
         };
         let is_due_here = ordered.iter().take(wanted).any(|org| *org == own);
         let vaults_of = |org: String| neighbours.iter().filter(move |one| one.msp_id == org);
         let others =
             ordered.into_iter().filter(|org| *org != own).flat_map(vaults_of).cloned().collect();
-        Places { others, wanted, is_here, is_due_here, is_home: home == own }
+        Places { others, wanted, is_here, is_due_here, is_home }
     }
 }

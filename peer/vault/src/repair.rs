@@ -12,6 +12,7 @@ use tonic::Status;
 
 use crate::contents::Incoming;
 use crate::copies::Kept;
+use crate::copying::lacks;
 use crate::limits::{DAMAGED_PAUSE, RETRY_PAUSE, SUSPECTS_MAX};
 use crate::service::Inner;
 use crate::{Error, Neighbour, VaultService};
@@ -27,6 +28,14 @@ pub(crate) struct Suspects {
     is_store_damaged: AtomicBool,
     /// Whether the database or the object store has failed since it last took a trial write.
     has_store_failed: AtomicBool,
+}
+
+/// Why a ciphertext was not replaced.
+pub(crate) struct Unrepaired {
+    /// What each vault said.
+    pub(crate) reason: String,
+    /// Whether every vault has answered that it has no intact copy.
+    pub(crate) is_lost: bool,
 }
 
 impl VaultService {
@@ -52,20 +61,20 @@ impl VaultService {
         }
     }
 
-    /// Asks this organisation's other vaults first. The error has each vault's reason.
-    pub(crate) async fn repair(&self, kept: &Kept) -> Result<(), String> {
+    /// Asks this organisation's other vaults first.
+    pub(crate) async fn repair(&self, kept: &Kept) -> Result<(), Unrepaired> {
         let mut sources = self.0.replicas_on(&kept.channel);
-        let mut others = self.0.ledger.neighbours(&kept.channel);
+        let mut others = self.0.neighbours(&kept.channel);
         others.retain(|it| it.msp_id != self.0.ledger.signer().msp_id());
         sources.append(&mut others);
         let mut reasons = vec!["no intact copy could be fetched".to_owned()];
+        let mut is_lost = true;
         for source in &sources {
-            match self.repair_from(source, kept).await {
-                Ok(()) => return Ok(()),
-                Err(status) => reasons.push(format!("{}: {}", source.address, status.message())),
-            }
+            let Err(status) = self.repair_from(source, kept).await else { return Ok(()) };
+            is_lost &= lacks(&status);
+            reasons.push(format!("{}: {}", source.address, status.message()));
         }
-        Err(reasons.join("; "))
+        Err(Unrepaired { reason: reasons.join("; "), is_lost })
     }
 
     async fn repair_from(&self, source: &Neighbour, kept: &Kept) -> Result<(), Status> {
@@ -89,6 +98,10 @@ impl Inner {
 
     pub(crate) fn is_damaged(&self, cid: &ContentId) -> bool {
         self.suspects.damaged.lock().contains(cid)
+    }
+
+    pub(crate) fn damaged(&self) -> BTreeSet<ContentId> {
+        self.suspects.damaged.lock().clone()
     }
 
     /// Keeps the metrics, and the list of repairs to repeat.

@@ -231,6 +231,9 @@ impl VaultService {
         if self.0.is_away(&kept.channel, &kept.record) {
             return round; // it is deleted when the move or the replacement has ended
         }
+        if self.0.store.is_acknowledged(kept) {
+            return round;
+        }
         (round.short, round.unanswered) = (1, 1);
         let Some(places) = self.0.places(kept) else { return round };
         if !self.has(kept).await {

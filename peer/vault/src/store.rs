@@ -17,6 +17,7 @@
 //! | `r/` caller, channel, record, data key | nothing: the index for the caller's quota | [`crate::pending`] |
 //! | `a/` channel, patient, round | nothing: everything of that move has arrived | [`crate::moves`] |
 //! | `h/` channel | the holders after whose last change the key shares were marked for a refresh | [`crate::recovery::refresh`] |
+//! | `g/` channel, record, data key or content | who acknowledged its loss, when and why | [`crate::losses`] |
 //! | `b/` channel, content | the link and the number of a device batch | [`crate::anchors`] |
 //! | `l/` channel, link | how many of its batches are in `b/` | [`crate::anchors`] |
 //! | `m/` vault name | nothing: it is or was a replica of this vault | [`crate::replication`] |

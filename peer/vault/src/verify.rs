@@ -6,7 +6,9 @@ use std::time::{Duration, Instant};
 use carecord_comm::vault::maintenance_server::Maintenance;
 use carecord_database::Access;
 use carecord_health::ids::Id;
-use carecord_proto::carecord::vault::{ContentFault, SignedRequest, VerifyHeader, VerifyResponse};
+use carecord_proto::carecord::vault::{
+    ContentFault, LossesResponse, SignedRequest, VerifyHeader, VerifyResponse,
+};
 use rocksdb::Options;
 use tonic::{Request, Response, Status};
 
@@ -16,6 +18,7 @@ use crate::limits::{
     READ_BACK_BYTES, READ_BACK_CONTENTS, READ_BACK_STEPS, VERIFIED_BYTES_PER_ANSWER,
     VERIFIED_FAULTS_PER_ANSWER,
 };
+use crate::losses::Part;
 use crate::requests::{id, unless_empty};
 use crate::service::Inner;
 use crate::{Error, VaultService, contents};
@@ -42,6 +45,13 @@ impl Maintenance for VaultService {
             None => self.verify_kept(&header).await,
         };
         answer.map(Response::new)
+    }
+
+    async fn losses(
+        &self,
+        request: Request<SignedRequest>,
+    ) -> Result<Response<LossesResponse>, Status> {
+        self.answer_losses(request.into_inner()).await.map(Response::new)
     }
 }
 
@@ -129,10 +139,13 @@ impl VaultService {
         }
     }
 
-    /// Reads a whole ciphertext, and returns what was wrong with it.
+    /// Reads a whole ciphertext, and returns what was wrong with it. An acknowledged loss is not a fault.
     pub(crate) async fn check_content(&self, kept: &Kept, repairs: bool) -> Option<ContentFault> {
         let row = kept.clone();
         let read = self.blocking(move |inner| {
+            if inner.store.is_acknowledged(&row) {
+                return Ok(None);
+            }
             // It may have been erased or moved since it was listed.
             Ok(inner.contents.verify(row.cid.as_str()).err().filter(|_| inner.still_keeps(&row)))
         });
@@ -144,7 +157,12 @@ impl VaultService {
         if repairs {
             match self.repair(kept).await {
                 Ok(()) => fault.repaired = true,
-                Err(reason) => fault.reason = reason,
+                Err(unrepaired) => {
+                    fault.reason = unrepaired.reason;
+                    if unrepaired.is_lost {
+                        self.0.agenda.add_short(&kept.channel, &kept.record);
+                    }
+                }
             }
         }
         self.0.note_damage(&kept.cid, !fault.repaired);
@@ -166,6 +184,7 @@ impl Inner {
     fn unlisted_contents(&self, channel: &str, record: &Id) -> Result<Vec<Kept>, Error> {
         let mut absent = self.absent_contents(channel, record)?;
         absent.retain(|it| !self.store.has(&it.key()).unwrap_or(false));
+        absent.retain(|kept| !self.store.is_acknowledged(kept));
         Ok(absent)
     }
 }
@@ -179,7 +198,9 @@ pub fn count_missing_files(database: &Path, contents: &Path) -> Result<u64, Erro
     for row in db.prefix_iterator(copies::PREFIX) {
         let (key, value) = row?;
         let Some(kept) = Kept::parse(&String::from_utf8_lossy(&key), &value) else { break };
-        missing += u64::from(!contents.join(contents::name(kept.cid.as_str())?).exists());
+        if !contents.join(contents::name(kept.cid.as_str())?).exists() {
+            missing += u64::from(db.get(Part::content(&kept).key(&kept.channel))?.is_none());
+        }
     }
     Ok(missing)
 }

@@ -72,6 +72,7 @@ export const isDocument = (record) =>
 export const marksOf = (record, chart = []) => [
   record.status !== "active" &&
     (isReplaced(record, chart) ? tag(t("Earlier version"), "plain") : tag(t("Withdrawn"), "warn")),
+  record.lost && tag(t("Permanently lost"), "danger"),
   record.version > 1 && tag(t("Updated"), "plain"),
   record.retitled && tag(t("Renamed by the patient"), "plain"),
   record.hidden && tag(t("Hidden"), "plain"),

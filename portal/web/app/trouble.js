@@ -64,6 +64,7 @@ const sentences = () => ({
   "CR-PAS-005": t("Not valid: this credential was revoked. Its holder can ask the issuer for a new one."),
   "CR-PAS-006": t("The list of trusted issuers cannot be read. Download it again, or contact its publisher."),
   "CR-PAS-007": t("The credential was not issued. Correct the problem below and try again."),
+  "CR-VLT-029": t("This record is permanently lost, and trying again will not open it. Ask its author for a new copy."),
   "CR-VLT-031": t(
     "You do not have access to this record. Ask the patient to share it. This attempt appears in their access log.",
   ),

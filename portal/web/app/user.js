@@ -27,7 +27,7 @@ export class Session {
   directory = { staff: [], circles: [], partners: [] };
   /** The lookups of a patient's session, by id. @type {Map<string, Promise<unknown>>} */
   #lookups = new Map();
-  /** By id and version, so that one look through a list serves a while. @type {Map<string, Pick<Listed, "card" | "retitled" | "id" | "owner">>} */
+  /** By id and version, so that one look through a list serves a while. @type {Map<string, Pick<Listed, "card" | "retitled" | "lost" | "id" | "owner">>} */
   #cards = new Map();
   /** The ids of people who are known to act for a patient. @type {Set<string>} */
   #carers = new Set();
@@ -181,6 +181,7 @@ export class Session {
         owner: record.owner,
         card: record.card,
         retitled: record.retitled,
+        lost: record.lost,
       });
     return records.map((record) => ({ ...record, ...this.knownCard(record) }));
   }

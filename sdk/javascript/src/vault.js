@@ -183,8 +183,13 @@ export class Vault {
   }
 
   /** Those that have a card. @param {string[]} records */
-  findCards = async (records) =>
-    texts(await this.#inParts("Cards", records, RECORDS_PER_REQUEST, (ids) => ({ 5: encode({ 1: ids }) })));
+  findCards = async (records) => (await this.findCardsAndLosses(records)).carded;
+
+  /** Those that have a card, and those whose current version is acknowledged as lost. @param {string[]} records */
+  async findCardsAndLosses(records) {
+    const answers = await this.#inParts("Cards", records, RECORDS_PER_REQUEST, (ids) => ({ 5: encode({ 1: ids }) }));
+    return { carded: texts(answers), lost: answers.flatMap((answer) => answer.all(3).map(textOf)) };
+  }
 
   /** Against one's committed `records:Browse`: each card with the beginning of one's share. @param {string[]} records @param {string} kid @param {string} txId */
   async releaseCards(records, kid, txId) {

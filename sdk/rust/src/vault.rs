@@ -7,6 +7,7 @@ mod custody;
 mod failover;
 mod keys;
 mod large;
+mod losses;
 mod moves;
 mod proof;
 mod recover;

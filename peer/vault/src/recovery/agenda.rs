@@ -91,10 +91,16 @@ impl Agenda {
         page
     }
 
-    fn count_attempt(&self, page: Vec<Place>, was_fruitless: impl Fn(&Id) -> bool) {
+    /// `unsupplied` is `None` if the attempt shows nothing, for example because a holder did not answer.
+    fn count_attempt(&self, page: Vec<Place>, unsupplied: Option<&BTreeSet<Id>>) {
         let Entries { queues, fruitless, .. } = &mut *self.0.lock();
         for place in page {
-            if !(was_fruitless(&place.1) && queues[Need::Repair as usize].contains_key(&place)) {
+            // An outage must not end the alert about an unrepairable record.
+            if unsupplied.is_none() && fruitless.get(&place) >= Some(&FRUITLESS_MAX) {
+                continue;
+            }
+            let was_fruitless = unsupplied.is_some_and(|records| records.contains(&place.1));
+            if !(was_fruitless && queues[Need::Repair as usize].contains_key(&place)) {
                 fruitless.remove(&place);
                 continue;
             }
@@ -104,6 +110,24 @@ impl Agenda {
                 tracing::error!(channel = place.0, record = %place.1, "no vault can complete a record");
             }
         }
+    }
+
+    /// Has a short record tried again soon, and no longer counts it as unrepairable.
+    pub(crate) fn forget_attempts(&self, channel: &str, record: &Id) {
+        self.0.lock().fruitless.remove(&(channel.to_owned(), record.clone()));
+    }
+
+    pub(crate) fn is_unrepairable(&self, channel: &str, record: &Id) -> bool {
+        self.0.lock().fruitless.get(&(channel.to_owned(), record.clone())) >= Some(&FRUITLESS_MAX)
+    }
+
+    /// The next page of a channel's unrepairable records.
+    pub(crate) fn unrepairable_after(&self, channel: &str, after: Option<&Id>) -> BTreeSet<Id> {
+        let entries = self.0.lock();
+        let unrepairable = entries.fruitless.iter().filter(|((name, record), attempts)| {
+            name == channel && Some(record) > after && **attempts >= FRUITLESS_MAX
+        });
+        unrepairable.take(RECORDS_PER_COMPARISON).map(|((_, record), _)| record.clone()).collect()
     }
 
     fn drop_unrepairable(&self, page: &mut Vec<Place>) {
@@ -199,7 +223,7 @@ impl VaultService {
     }
 
     /// A check finds its short records before it ends. In this order, the metrics never show its end without them.
-    fn export_agenda(&self) {
+    pub(crate) fn export_agenda(&self) {
         let gauge = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
         let (metrics, unchecked) = (&self.0.metrics, self.unchecked_channels());
         metrics.short_records.set(gauge(self.short_records()));

@@ -1,7 +1,7 @@
 //! Applies the other holders' answers: stores the rows that this vault lacks, advances refreshes, and adds or drops
 //! spare shares.
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use carecord_health::homes::vault_key;
 use carecord_health::ids::MspId;
@@ -15,8 +15,10 @@ use super::generations::reaches;
 use super::holding::{Holding, Row};
 use super::parts::label;
 use super::reconcile::{Purpose, Report};
+use super::shares::is_card;
 use crate::Error;
 use crate::limits::DELETION_GRACE_SECONDS;
+use crate::losses::Part;
 use crate::once::Moment;
 use crate::service::{Inner, now};
 use crate::wraps::{Mark, Named, Storing};
@@ -31,7 +33,12 @@ struct Merge<'a> {
     holding: &'a Holding,
     asked: &'a ComparedRecord,
     answers: Answers,
+    /// The MSP ids of the channel's current members.
+    members: &'a BTreeSet<String>,
 }
+
+/// For each row that this vault lacks, each holder's offer with the id of its masks.
+type Offers<'a> = BTreeMap<u64, Vec<(&'a [u8], &'a OfferedRow)>>;
 
 /// What is to be written for one record.
 struct Changes<'a> {
@@ -52,10 +59,11 @@ impl Inner {
         report: &mut Report,
     ) -> Result<(), Error> {
         let mut all = Vec::new();
+        let members = &self.members(channel);
         for (holding, asked) in holdings.iter().filter(|it| !it.0.others.is_empty()) {
             let answers = answers.remove(holding.record.id.as_str()).unwrap_or_default();
-            let changes =
-                Merge { vault: self, channel, holding, asked, answers }.changes(purpose, report)?;
+            let changes = Merge { vault: self, channel, holding, asked, answers, members }
+                .changes(purpose, report)?;
             if changes.recovered.len() + changes.replaced.len() + changes.spares.len() > 0 {
                 all.push(changes);
             }
@@ -118,7 +126,8 @@ impl<'a> Merge<'a> {
         // A record in force whose key shares all holders have lost must not look complete.
         let needs_key = is_unanswered || self.holding.record.status == RecordStatus::Active;
         let lacks_key = needs_key && !rows.iter().any(|it| it.is_current);
-        let (mut is_unsupplied, mut is_awaited) = (false, false);
+        let mut is_unsupplied = false;
+        let mut missing = 0;
         let (recovered, replaced, spares) = (Vec::new(), Vec::new(), Vec::new());
         let mut changes = Changes { holding: self.holding, recovered, replaced, spares };
         let (offers, asked) = (self.offers(), HashSet::<&u64>::from_iter(&self.asked.rows));
@@ -127,12 +136,13 @@ impl<'a> Merge<'a> {
                 Some(row) => changes.recovered.push(row),
                 None if self.is_leftover(offers) => {}
                 None => {
-                    report.missing += 1;
-                    is_awaited = true;
-                    is_unsupplied |= !awaits_third_holder(offers);
+                    missing += 1;
+                    is_unsupplied |= !self.awaits_third_holder(offers);
                 }
             }
         }
+        let is_awaited = missing > 0;
+        let may_open = self.may_open(&rows, &offers, &changes.recovered);
         is_unsupplied |= lacks_key && changes.recovered.is_empty() && !is_awaited;
         // The next attempt collects the partner's spare shares for the recovered rows.
         let mut is_short =
@@ -164,22 +174,91 @@ impl<'a> Merge<'a> {
                         && row.is_patients
                         && self.answers.contains_key(partner)
                 }
-                None => spare.is_some(),
+                // A spare share is kept for a removed holder, which may be admitted again.
+                None => spare.as_ref().is_some_and(|spare| self.members.contains(&spare.holder)),
             };
             if spare != row.spare {
                 changes.spares.push((row, spare));
             }
         }
+        let key = Part::data_key(&self.holding.record);
+        if report.acknowledged.contains_key(&key) && may_open != Some(true) {
+            report.lost.insert(key);
+            return Ok(changes);
+        }
+        if is_unsupplied && may_open == Some(false) {
+            report.lost.insert(key);
+        }
+        report.missing += missing;
         let id = || self.holding.record.id.clone();
         report.short.extend((is_short || is_awaited || is_unsupplied).then(id));
         report.unsupplied.extend(is_unsupplied.then(id));
         Ok(changes)
     }
 
+    /// Whether two shares of the current version may still give its key to any reader. `None` if that depends on a member that has
+    /// not answered.
+    fn may_open(
+        &self,
+        rows: &[Row],
+        offers: &Offers<'_>,
+        recovered: &[(Named, Mark)],
+    ) -> Option<bool> {
+        let current = &self.holding.record.data_key;
+        let is_recovered = recovered
+            .iter()
+            .any(|((data_key, _, wrap), _)| data_key == current && !wrap.recipient_kid.is_empty());
+        let has_partner_share = |row: &Row| {
+            let has_spare =
+                row.spare.as_ref().is_some_and(|spare| self.members.contains(&spare.holder));
+            let fits = |(_, answer): (&MspId, &RecordDifference)| {
+                let theirs = generation_in(answer, row.tag);
+                !answer.lacking.contains(&row.tag)
+                    || theirs.is_some_and(|theirs| reaches(&row.generation, theirs.id))
+            };
+            row.is_current && (has_spare || self.answered().any(fits))
+        };
+        let are_two_shares = |offers: &Vec<(&[u8], &OfferedRow)>| match offers.as_slice() {
+            [(_, one), (_, other)] => self.may_fit(one, other),
+            _ => self.awaits_third_holder(offers),
+        };
+        if is_recovered || rows.iter().any(has_partner_share) || offers.values().any(are_two_shares)
+        {
+            return Some(true);
+        }
+        let has_answered = |holder: &MspId| self.answers.get(holder).is_some_and(Option::is_some);
+        let mut others = self.holding.others.iter();
+        others
+            .all(|holder| has_answered(holder) || !self.members.contains(holder.as_str()))
+            .then_some(false)
+    }
+
+    /// Whether the two other holders' rows may be shares of the current version that fit together.
+    fn may_fit(&self, one: &OfferedRow, other: &OfferedRow) -> bool {
+        let is_other_row = |part: &SharePart| {
+            let data_key = part.wrap.as_ref().map(|wrap| wrap.data_key_id.as_str());
+            is_card(part) || data_key != Some(self.holding.record.data_key.as_str())
+        };
+        if one.part.iter().chain(&other.part).any(is_other_row) {
+            return false;
+        }
+        let generations = self.answered().filter_map(|(_, answer)| generation_in(answer, one.row));
+        match Vec::from_iter(generations).as_slice() {
+            [one, other] => reaches(one, other.id) || reaches(other, one.id),
+            _ => true,
+        }
+    }
+
+    /// Whether the only holder of a row keeps a spare share for the third, which can help once it has collected that.
+    fn awaits_third_holder(&self, offers: &[(&[u8], &OfferedRow)]) -> bool {
+        matches!(offers, [(_, only)] if only.has_spare && only.spare.is_none())
+            && self.holding.others.iter().all(|holder| self.members.contains(holder.as_str()))
+    }
+
     /// Whether a row is what an interrupted write or deletion left at one holder. The patient's own key never counts as that.
     fn is_leftover(&self, offers: &[(&[u8], &OfferedRow)]) -> bool {
         matches!(offers, [(_, only)] if !only.is_patients)
-            && !awaits_third_holder(offers)
+            && !self.awaits_third_holder(offers)
             && self.answered().count() == self.answers.len()
     }
 
@@ -213,8 +292,7 @@ impl<'a> Merge<'a> {
         self.answers.iter().filter_map(|(holder, answer)| Some((holder, answer.as_ref()?)))
     }
 
-    /// For each row that this vault lacks, each holder's offer with the id of its masks.
-    fn offers(&self) -> BTreeMap<u64, Vec<(&[u8], &OfferedRow)>> {
+    fn offers(&self) -> Offers<'_> {
         let mut offers = BTreeMap::<u64, Vec<_>>::new();
         for (_, answer) in self.answered() {
             // One offer of each holder, or a dishonest one could supply both parts.
@@ -287,11 +365,6 @@ impl<'a> Merge<'a> {
             self.holding.partner().is_some() || (!is_delivered && self.vault.is_live(row.stored()));
         is_needed.then(|| spare.clone())
     }
-}
-
-/// Whether the only holder of a row keeps a spare share for the third, which can help once it has collected that.
-fn awaits_third_holder(offers: &[(&[u8], &OfferedRow)]) -> bool {
-    matches!(offers, [(_, only)] if only.has_spare && only.spare.is_none())
 }
 
 /// The generation of a compared row at the holder that answered. `None` if it lacks the row.

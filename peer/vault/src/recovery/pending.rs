@@ -130,7 +130,7 @@ impl Inner {
             return None;
         }
         let mut others =
-            BTreeSet::from_iter(self.ledger.neighbours(channel).into_iter().map(|it| it.msp_id));
+            BTreeSet::from_iter(self.neighbours(channel).into_iter().map(|it| it.msp_id));
         others.remove(self.ledger.signer().msp_id());
         let partner = MspId::new(others.pop_first().filter(|_| others.is_empty())?)?;
         vault_key(&self.state(channel), &partner).map(|_| partner)

@@ -15,6 +15,7 @@ use super::merge::Answers;
 use super::pending::needs_same_height;
 use crate::copying::{moment, nonce, unless_silent};
 use crate::limits::{ANSWER_PATIENCE, RECORDS_PER_COMPARISON, ROWS_PER_COMPARISON};
+use crate::losses::{Acknowledgements, Part};
 use crate::service::Inner;
 use crate::{Error, Neighbour, VaultService};
 
@@ -37,9 +38,13 @@ pub(crate) struct Report {
     /// Key shares and ciphertexts that the other vaults could not supply.
     pub(super) missing: u64,
     /// The records that need another attempt.
-    pub(super) short: BTreeSet<Id>,
+    pub(crate) short: BTreeSet<Id>,
     /// Those among them of which no answer supplied what this vault lacks. The others only wait.
     pub(super) unsupplied: BTreeSet<Id>,
+    /// The losses that were acknowledged before the comparison. They make no record short.
+    pub(crate) acknowledged: Acknowledgements,
+    /// The parts that every vault has answered about, and none can supply. Also the acknowledged ones that are not back.
+    pub(crate) lost: BTreeSet<Part>,
     /// The records whose refresh is not finished.
     pub(super) refreshing: BTreeSet<Id>,
     /// Whether something was stored, or another holder was told to recover something.
@@ -94,9 +99,10 @@ impl VaultService {
         let Questions { holdings, by_holder } =
             self.blocking(move |inner| inner.questions(&name, &ids, &why)).await?;
         let (mut answers, mut report) = self.ask_holders(channel, by_holder).await;
-        let (name, why) = (channel.to_owned(), purpose.clone());
+        let (name, ids, why) = (channel.to_owned(), records.clone(), purpose.clone());
         report = self
             .blocking(move |inner| {
+                report.acknowledged = inner.store.acknowledgements(&name, &ids)?;
                 inner
                     .merge_answers(&name, &holdings, (&mut answers, &why), &mut report)
                     .map(|()| report)
@@ -104,6 +110,7 @@ impl VaultService {
             .await?;
         if !matches!(purpose, Purpose::Protect(_)) {
             self.recover_contents(channel, &records, &mut report).await?;
+            self.settle_losses(channel, &report).await?;
         }
         for (need, left) in [(Need::Repair, &report.short), (Need::Refresh, &report.refreshing)] {
             if !matches!(purpose, Purpose::Protect(_)) {
@@ -217,8 +224,7 @@ impl Inner {
         records: &[Id],
         purpose: &Purpose,
     ) -> Result<Questions, Error> {
-        let members =
-            BTreeSet::from_iter(self.ledger.neighbours(channel).into_iter().map(|it| it.msp_id));
+        let members = BTreeSet::from_iter(self.neighbours(channel).into_iter().map(|it| it.msp_id));
         let is_member = |holder: &&MspId| members.contains(holder.as_str());
         let mut questions = Questions::default();
         for id in records {

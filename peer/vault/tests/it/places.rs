@@ -78,3 +78,25 @@ async fn a_placed_content_lies_with_its_providers_and_leaves_where_it_was() {
     assert_eq!(fleet.round(0).await.sent, 1);
     assert!(fleet.readable(&cid, &sealed).await.contains(&outside));
 }
+
+#[tokio::test]
+async fn a_removed_provider_leaves_no_content_short_and_no_copy_is_given_up_for_it() {
+    let mut fleet = Fleet::of(&MEMBERS).await;
+    fleet.enrich();
+    let sealed = content(5_000);
+    let (Added { .. }, cid) = fleet.record(&sealed).await;
+    fleet.round(0).await;
+    let by_hash = fleet.readable(&cid, &sealed).await;
+    let outside = *by_hash.iter().find(|at| (1..4).contains(*at)).unwrap();
+    let providers = (1..MEMBERS.len()).filter(|at| *at != outside);
+    for (at, region) in providers.zip(["eu-west", "eu-north", "eu-west"]) {
+        fleet.offer(MEMBERS[at], region);
+    }
+    fleet.place(&cid, sealed.len());
+    fleet.stop(4).await;
+    assert_eq!(fleet.round(0).await.short, 1);
+
+    fleet.ward.remove_last_member();
+    assert_eq!(fleet.round(0).await.short, 0);
+    assert_eq!(fleet.round(outside).await, Round { contents: 1, proven: 2, ..Round::default() });
+}

@@ -21,7 +21,7 @@ use crate::world::{Added, CHANNEL, Person, random_id};
 
 const MEMBERS: [&str; 4] = ["WardMSP", "ClinicMSP", "LabMSP", "InsurerMSP"];
 /// The test ledger gives every record a size of one byte.
-const SEALED: &[u8] = &[7];
+pub(crate) const SEALED: &[u8] = &[7];
 
 /// One record, whose ciphertext only the first vault has, and whose key shares are not stored yet.
 pub(crate) struct Scene {
@@ -29,7 +29,7 @@ pub(crate) struct Scene {
     members: &'static [&'static str],
     pub(crate) patient: Person,
     pub(crate) record: Added,
-    cid: String,
+    pub(crate) cid: String,
     down: Vec<usize>,
 }
 
@@ -73,7 +73,7 @@ impl Scene {
         }
     }
 
-    async fn protect(&self) -> Result<(), Error> {
+    pub(crate) async fn protect(&self) -> Result<(), Error> {
         let absent = Vec::from_iter(self.down.iter().map(|it| self.members[*it].to_owned()));
         for at in self.running() {
             let write = Protect {
@@ -120,7 +120,7 @@ impl Scene {
         vault.release_wrap(&record.id, &self.patient.kid, &tx_id).await.ok()
     }
 
-    async fn has_its_share(&self, at: usize) -> bool {
+    pub(crate) async fn has_its_share(&self, at: usize) -> bool {
         self.released(&self.record, at).await == self.share(&self.record, at)
     }
 

@@ -22,8 +22,10 @@ import { ALL_KINDS, KINDS, said } from "../words.js";
 export async function page(me, id, how) {
   const purpose = how === "emergency" ? "ETREAT" : me.purpose;
   // Who is permitted and gets no key still sees what it is, and its patient can hide or erase it.
+  let isLost = false;
   const { record: entry, content } = await me.person.records.open(id, purpose).catch(async (error) => {
-    if (error.code !== "CR-VLT-031" || error.class !== "NOT_FOUND") throw error;
+    isLost = error.code === "CR-VLT-029";
+    if (!isLost && (error.code !== "CR-VLT-031" || error.class !== "NOT_FOUND")) throw error;
     return { record: await me.contracts.records.get(id, purpose), content: undefined };
   });
   /** @type {Listed[]} */
@@ -43,9 +45,11 @@ export async function page(me, id, how) {
   const keyless = h(
     "p",
     { class: "notice bad" },
-    t(
-      "This record cannot be decrypted right now. A hospital may be unreachable, or the upload was interrupted. Try again later.",
-    ),
+    isLost
+      ? t("This record is permanently lost, and trying again will not open it. Ask its author for a new copy.")
+      : t(
+          "This record cannot be decrypted right now. A hospital may be unreachable, or the upload was interrupted. Try again later.",
+        ),
   );
   const title = isMessage(record) ? t("Message") : titleOf(record);
   return {

@@ -172,9 +172,13 @@ async fn may_open(there: &Acting, claim: &Claim, purpose: Purpose) -> Outcome<bo
     Ok(unless_denied(answer)?.unwrap_or(false))
 }
 
+/// The error code of a record that is acknowledged as lost.
+const LOST: &str = "CR-VLT-029";
+
 fn unless_denied<T>(result: Outcome<T>) -> Outcome<Option<T>> {
     match result {
         Err(failure) if failure.is_refusal() || failure.kind() == Exit::Denied => Ok(None),
+        Err(failure) if failure.code() == LOST => Ok(None),
         result => result.map(Some),
     }
 }

@@ -35,6 +35,9 @@ const gap = (sheet, reason, sentence, types = []) => ({
   text: (w) => sentence(w, w.record(sheet.id, sheet.author)),
 });
 
+/** The error code of a record that is acknowledged as lost. */
+const LOST = "CR-VLT-029";
+
 /** @param {Sheet} sheet */
 export function gapsOfRecord(sheet) {
   const { author, firstAuthor, document, unopened } = sheet;
@@ -43,6 +46,8 @@ export function gapsOfRecord(sheet) {
   /** @param {Gap["reason"]} reason @param {Sentence} sentence */
   const add = (reason, sentence) => gaps.push(gap(sheet, reason, sentence));
   if (sheet.isTooLarge) add("tooLarge", (w, it) => w.say("{0} is too large to include.", it));
+  else if (unopened === LOST)
+    add("unopened", (w, it) => w.say("{0} is permanently lost. Ask its author for a new copy.", it));
   else if (unopened !== undefined) add("unopened", (w, it) => w.say("{0} does not open ({1}).", it, unopened));
   else if (!document) add("notFhir", (w, it) => w.say("{0} is not FHIR. Open it to read it.", it));
   else if (document.isPartial) add("partial", (w, it) => w.say("{0} is only one page of a longer list.", it));

@@ -46,9 +46,9 @@ export async function openRecord(me, claim, purpose, tagKey) {
   };
 }
 
-/** For `catch`: nothing if the record is gone, or the caller has no access or no key. @param {unknown} error @returns {Promise<undefined>} */
+/** For `catch`: nothing if the record is gone or lost, or the caller has no access or no key. @param {unknown} error @returns {Promise<undefined>} */
 export const unlessClosed = async (error) =>
-  hasCode(error, ABSENT) || hasCode(error, "CR-VLT-031") ? undefined : Promise.reject(error);
+  [ABSENT, "CR-VLT-029", "CR-VLT-031"].some((code) => hasCode(error, code)) ? undefined : Promise.reject(error);
 
 /** @param {ReturnType<typeof list>} items @param {Line[]} lines @param {string} tagKey */
 async function hasTags(items, lines, tagKey) {

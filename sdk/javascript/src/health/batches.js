@@ -9,6 +9,7 @@ import { accessing } from "./accessing.js";
 import { grouped, idsOf } from "./chart.js";
 import { decrypted, sealedOf } from "./contents.js";
 import { denied, fromShares, needed, noKey } from "./keepers.js";
+import { lost, lostAmong, mayBeLoss } from "./losses.js";
 import { unlessOlderPeer } from "./refusals.js";
 
 /** @import { Bytes } from "../bytes.js" */
@@ -82,7 +83,10 @@ async function fetchBatch(me, batch, results, submission, alone) {
     return { record, content: await decrypted(dataKey, record, sealed), txId: submission.txId, stored };
   };
   // The ledger has answered, so whatever fails from here on concerns one record's vaults.
-  return limited(results, (result, at) => settled(batch[at].id, open(result), () => true));
+  const opened = await limited(results, (result, at) => settled(batch[at].id, open(result), () => true));
+  const failed = results.flatMap(({ record }, at) => (record && mayBeLoss(opened[at].error) ? [record] : []));
+  const losses = await lostAmong(me, failed);
+  return opened.map((result) => (losses.has(result.id) ? { id: result.id, error: lost() } : result));
 }
 
 /**

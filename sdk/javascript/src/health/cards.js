@@ -18,7 +18,7 @@ import { ABSENT, unlessOlderPeer } from "./refusals.js";
 /** @import { Caller } from "./caller.js" */
 /** @import { Access } from "./keepers.js" */
 /** @import { Purpose, Record } from "./model.js" */
-/** @typedef {Record & { card?: Card, retitled?: boolean }} Listed `retitled`: the card is the patient's, and the record somebody else's */
+/** @typedef {Record & { card?: Card, retitled?: boolean, lost?: boolean }} Listed `retitled`: the card is the patient's, and the record somebody else's. `lost`: it is lost for good */
 /** @typedef {{ sealed: Bytes, wrap: Wrap, byPatient: boolean }} Answer of one keeper */
 
 /** Refuses the card of a message to a patient who has not allowed the caller to send any. The ledger cannot see cards. @param {Caller} me @param {string} patient @param {Card} [card] */
@@ -48,14 +48,16 @@ export async function withCards(me, records, purpose) {
 
 /** By patient and id, because two channels can have the same id. @param {Caller} me @param {Record[]} records of one channel @param {Purpose} purpose */
 async function cardsOf(me, records, purpose) {
-  /** @type {Map<string, Pick<Listed, "card" | "retitled">>} */
+  /** @type {Map<string, Pick<Listed, "card" | "retitled" | "lost">>} */
   const cards = new Map();
-  const finding = started(carded(me, records).then((found) => grouped(found, ownerOf)));
+  const answers = started(cardsAndLosses(me, records));
+  const finding = started(answers.then((found) => grouped(found.carded, ownerOf)));
   const patients = new Set(records.map(ownerOf));
   for (const patient of patients.size === 1 ? patients : (await finding).keys()) {
     const chart = finding.then((found) => found.get(patient) ?? []);
     for (const [id, card] of await browsed(me, patient, chart, purpose)) cards.set(patient + id, card);
   }
+  for (const { owner, id } of (await answers).lost) cards.set(owner + id, { ...cards.get(owner + id), lost: true });
   return [...cards];
 }
 
@@ -77,12 +79,19 @@ async function browsed(me, patient, chart, purpose) {
 const byVaults = (records) => [...grouped(records, (it) => `${[...it.keepers].sort()}`).values()];
 
 /** Those that have a card. @param {Caller} me @param {Record[]} records of one channel */
-export async function carded(me, records) {
+export const carded = async (me, records) => (await cardsAndLosses(me, records)).carded;
+
+/** The same, and those that are acknowledged as lost. @param {Caller} me @param {Record[]} records of one channel */
+async function cardsAndLosses(me, records) {
   const finding = byVaults(records).map((alike) =>
-    me.atVaults(alike[0].keepers, needed(alike[0]), undefined, (vault) => vault.findCards(idsOf(alike))),
+    me.atVaults(alike[0].keepers, needed(alike[0]), undefined, (vault) => vault.findCardsAndLosses(idsOf(alike))),
   );
-  const found = new Set((await Promise.all(finding)).flat(2));
-  return records.filter(({ id }) => found.has(id));
+  const answers = (await Promise.all(finding)).flat();
+  const named = (/** @type {"carded" | "lost"} */ list) => {
+    const ids = new Set(answers.flatMap((answer) => answer[list]));
+    return records.filter(({ id }) => ids.has(id));
+  };
+  return { carded: named("carded"), lost: named("lost") };
 }
 
 /** @param {Caller} me @param {Record[]} records with the same keepers @param {Submission} submission */

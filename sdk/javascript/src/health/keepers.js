@@ -7,6 +7,7 @@ import { attempt, patiently, started } from "../wire/patience.js";
 import { inShares, join, kidOf, unwrap, wrap } from "../wrap.js";
 import { accessing } from "./accessing.js";
 import { sealedOf } from "./contents.js";
+import { orLost } from "./losses.js";
 import { unlessOlderPeer } from "./refusals.js";
 import { verified } from "./registration.js";
 
@@ -68,8 +69,8 @@ export const access = (me, id, purpose, passing) =>
 /** The same, with the download of the ciphertext, which starts while the access commits. @param {Caller} me @param {string} id @param {Purpose} purpose */
 export const accessToRead = (me, id, purpose) =>
   ifPermitted(me, id, purpose, undefined, async (record, submission) => ({
-    sealed: started(sealedOf(me, record)),
-    ...(await releasedKey(me, record, submission)),
+    sealed: started(sealedOf(me, record).catch(orLost(me, record))),
+    ...(await releasedKey(me, record, submission).catch(orLost(me, record))),
   }));
 
 /** @param {Caller} me @param {Record} record @param {Submission} submission */

@@ -13,6 +13,7 @@ import { deliver, deliverAside } from "./delivery.js";
 import { reclaimKeys, reclaimLinked, withEmergencyShares } from "./emergency.js";
 import { accessToRead, accessToShare, handOut, permitted } from "./keepers.js";
 import { readableHere } from "./listing.js";
+import { orLost } from "./losses.js";
 import { ABSENT, STATE, unlessAbsent } from "./refusals.js";
 import { storeRecord } from "./storing.js";
 
@@ -176,7 +177,9 @@ export class Records {
 
   /** @param {string} id */
   async #inEmergency(id) {
-    const { record, content, committed } = await withEmergencyShares(this.#me, await permitted(this.#me, id, "ETREAT"));
+    const access = await permitted(this.#me, id, "ETREAT");
+    const opening = withEmergencyShares(this.#me, access);
+    const { record, content, committed } = await opening.catch(orLost(this.#me, access.record));
     return { record, content, txId: committed.txId };
   }
 }

@@ -96,7 +96,13 @@ impl Person {
                 Err(error) => Ok(Err(error)),
             }
         });
-        in_order(each.collect()).await
+        let mut opened = in_order(each.collect()).await?;
+        let outcomes = results.iter().zip(&mut opened);
+        let failures = outcomes.filter_map(|(result, outcome)| {
+            Some((result.record.as_ref()?, outcome.as_mut().err()?))
+        });
+        me.explain_losses(failures.collect()).await;
+        Ok(opened)
     }
 
     /// Logs one more access to each record of a batch, and fetches nothing; [`Error::Denied`] if one is not permitted now.

@@ -9,7 +9,7 @@ use carecord_health::model::Record;
 use carecord_health::vocabulary::Purpose;
 use futures::FutureExt;
 
-use super::records::{Access, binding};
+use super::records::binding;
 use super::storing::Draft;
 use super::{Person, Upload};
 use crate::Error;
@@ -52,8 +52,15 @@ impl Person {
         purpose: Purpose,
         sink: impl io::Write,
     ) -> Result<(Record, String), Error> {
-        let Access { record, key, tx_id } = self.access(record, purpose).await?;
-        self.verified_content(&record, &key, sink).await.map(|()| (record, tx_id))
+        let (record, tx_id) = self.permitted(record, purpose).await?;
+        let read = match self.released(&record, &tx_id).await {
+            Ok(key) => self.verified_content(&record, &key, sink).await,
+            Err(error) => Err(error),
+        };
+        match read {
+            Ok(()) => Ok((record, tx_id)),
+            Err(error) => Err(self.at(&record.owner).await?.or_lost(&record, error).await),
+        }
     }
 
     /// Decrypts a record into `sink`, and then compares it with the ledger's commitment.

@@ -131,7 +131,10 @@ impl Person {
                 &me.sealed(record).await?,
             )
         };
-        me.with_emergency_shares(record, tx_id, open).await
+        match me.with_emergency_shares(record, tx_id, open).await {
+            Err(error) => Err(me.or_lost(record, error).await),
+            opened => opened,
+        }
     }
 
     /// Calls `decrypt` with the key of each two custodians' shares, until one is authentic.

@@ -28,6 +28,7 @@ mod homes;
 mod identity;
 mod keepers;
 mod keeping;
+mod losses;
 #[rustfmt::skip]
 mod methods;
 mod moves;

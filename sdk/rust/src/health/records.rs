@@ -75,8 +75,10 @@ impl Person {
     pub async fn open_record(&self, record: &Id, purpose: Purpose) -> Result<Opened, Error> {
         let (record, tx_id) = self.permitted(record, purpose).await?;
         let me = &*self.at(&record.owner).await?;
-        let (key, sealed) = futures::try_join!(me.released(&record, &tx_id), me.sealed(&record))?;
-        opened(Access { record, key, tx_id }, &sealed)
+        match futures::try_join!(me.released(&record, &tx_id), me.sealed(&record)) {
+            Ok((key, sealed)) => opened(Access { record, key, tx_id }, &sealed),
+            Err(error) => Err(me.or_lost(&record, error).await),
+        }
     }
 
     /// The data key of a record, released as for opening it: for a person's other device, or for a search for keys

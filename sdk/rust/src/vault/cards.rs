@@ -22,6 +22,15 @@ impl Vault {
         Ok(found)
     }
 
+    /// Those records whose current version is acknowledged as lost.
+    pub async fn find_lost(&self, records: &[String]) -> Result<Vec<String>, Error> {
+        let mut lost = Vec::new();
+        for ids in records.chunks(RECORDS_PER_REQUEST) {
+            lost.extend(self.cards("", Step::Find(RecordIds { ids: ids.to_vec() })).await?.lost);
+        }
+        Ok(lost)
+    }
+
     /// Against one's committed `records:Browse`: each card with the beginning of one's share.
     pub async fn release_cards(
         &self,

@@ -8,6 +8,9 @@ use serde_json::{Value, json};
 use super::{Sheet, Unread};
 use crate::resource::{items, texts};
 
+/// The error code of a record that is acknowledged as lost.
+const LOST: &str = "CR-VLT-029";
+
 /// One thing that a reader must be told is missing.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub(crate) struct Missing {
@@ -45,6 +48,9 @@ impl Missing {
     pub(super) fn of_record(sheet: &Sheet) -> Vec<Self> {
         let (id, from) = (&sheet.record.id, sheet.author.called());
         let unread = sheet.document.as_ref().err().map(|why| match why {
+            Unread::Unopened(code) if code == LOST => {
+                (Reason::Unopened, "is permanently lost. Ask its author for a new copy".to_owned())
+            }
             Unread::Unopened(code) => (Reason::Unopened, format!("does not open ({code})")),
             Unread::TooLarge => (Reason::TooLarge, "is too large to include".to_owned()),
             Unread::NotFhir => (Reason::NotFhir, "is not FHIR. Open it to read it".to_owned()),

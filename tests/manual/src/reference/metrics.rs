@@ -22,6 +22,7 @@ pub(super) fn page() -> String {
     PeerMetrics::homes_lagging(&peer);
     carecord_monitoring::metrics::AvailabilityMetrics::new(&peer);
     let storing = Registry::default();
+    carecord_monitoring::metrics::AvailabilityMetrics::channel_info(&storing);
     carecord_monitoring::metrics::BackupMetrics::new(&storing);
     carecord_monitoring::metrics::LogDamageMetrics::new(&storing);
     let orderer = Registry::default();

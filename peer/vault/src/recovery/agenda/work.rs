@@ -48,9 +48,7 @@ impl VaultService {
                 let answered = report
                     .as_ref()
                     .filter(|it| it.failure.is_none() && it.unanswered == 0 && !it.has_progressed);
-                self.0.agenda.count_attempt(page, |id| {
-                    answered.is_some_and(|it| it.unsupplied.contains(id))
-                });
+                self.0.agenda.count_attempt(page, answered.map(|report| &report.unsupplied));
                 has_progressed =
                     report.is_some_and(|it| it.has_progressed) || self.short_records() < count;
             }
@@ -145,13 +143,30 @@ impl VaultService {
 
     async fn scrub(&self, channels: impl Fn() -> Vec<String>, pause: Duration) {
         let mut cursors = BTreeMap::<String, Id>::new();
+        let mut loss_cursors = BTreeMap::<String, Id>::new();
         loop {
             sleep(pause).await;
             for channel in BTreeSet::from_iter(channels()) {
+                // A ledger that is behind does not know the records yet, and their acknowledgements would be deleted.
+                if self.unchecked_channels() == 0 {
+                    let after = loss_cursors.remove(&channel);
+                    let last = logged(self.check_losses(&channel, after).await).flatten();
+                    loss_cursors.extend(last.map(|last| (channel.clone(), last)));
+                }
                 let page = logged(self.check_page(&channel, cursors.remove(&channel)).await);
                 cursors.extend(page.and_then(|(_, last)| Some((channel, last?))));
             }
         }
+    }
+
+    /// Looks whether the next acknowledged losses are back. Returns the last record, unless no more follow.
+    async fn check_losses(&self, channel: &str, after: Option<Id>) -> Result<Option<Id>, Status> {
+        let name = channel.to_owned();
+        let page = move |inner: &Inner| inner.store.acknowledged_after(&name, after.as_ref());
+        let records = Vec::from_iter(self.blocking(page).await?);
+        let last = records.get(RECORDS_PER_COMPARISON - 1).cloned();
+        self.reconcile(channel, records, Purpose::Retry).await?;
+        Ok(last)
     }
 }
 

@@ -52,7 +52,7 @@ pub(crate) struct Person {
 
 /// What the vault's own peer has committed.
 pub(crate) struct Peer {
-    bundle: Arc<Bundle>,
+    bundle: Mutex<Arc<Bundle>>,
     health: Mutex<MemoryLedger>,
     transactions: Mutex<BTreeMap<String, Committed>>,
     height: tokio::sync::watch::Sender<u64>,
@@ -111,7 +111,7 @@ pub(crate) fn random_id() -> String {
 
 impl Ledger for View {
     fn bundle(&self, channel: &str) -> Option<Arc<Bundle>> {
-        (channel == CHANNEL).then(|| Arc::clone(&self.peer.bundle))
+        (channel == CHANNEL).then(|| Arc::clone(&self.peer.bundle.lock().unwrap()))
     }
 
     fn valid_transaction(&self, _: &str, tx_id: &str) -> Option<Committed> {
@@ -165,7 +165,7 @@ impl Ward {
         let members: Vec<_> = members.collect();
         let orderer = Organisation::create("orderer.test", None, validity()).unwrap();
         let peer = Peer {
-            bundle: Arc::new(bundle(&members, &orderer)),
+            bundle: Mutex::new(Arc::new(bundle(&members, &orderer))),
             health: Mutex::new(MemoryLedger::new(carecord_health::chaincode())),
             transactions: Mutex::default(),
             height: tokio::sync::watch::Sender::default(),
@@ -278,7 +278,14 @@ impl Ward {
 
     /// The configuration of the channel.
     pub(crate) fn bundle(&self) -> Arc<Bundle> {
-        Arc::clone(&self.peer.bundle)
+        Arc::clone(&self.peer.bundle.lock().unwrap())
+    }
+
+    /// Removes the last member from the channel's configuration.
+    pub(crate) fn remove_last_member(&self) {
+        let orderer = Organisation::create("orderer.test", None, validity()).unwrap();
+        let (_, remaining) = self.members.split_last().unwrap();
+        *self.peer.bundle.lock().unwrap() = Arc::new(bundle(remaining, &orderer));
     }
 
     /// Takes a transaction from the peers. The returned function lets its block arrive.

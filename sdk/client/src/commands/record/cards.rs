@@ -1,6 +1,6 @@
 //! What lists show of records: `record add --title`, `record title`, and `record list` itself.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use carecord_health::ids::Id;
 use carecord_health::model::{Record, RecordStatus};
@@ -67,10 +67,12 @@ pub(super) async fn list(caller: &Caller, purpose: &Purposeful, output: Output) 
     let places = Places::for_reading(caller, &session, output).await?.without_delivery();
     let purpose = purpose.purpose(caller.role(&session)?)?;
     let (mut records, mut cards, mut unscreened) = (Vec::new(), BTreeMap::new(), Vec::new());
+    let mut lost = BTreeSet::new();
     let (all, complete) = places.openable_in_each(purpose).await?;
     for (person, openable) in all {
-        let (titles, waiting) = futures::join!(
+        let (titles, losses, waiting) = futures::join!(
             person.cards_of_list(&openable, purpose),
+            Box::pin(person.lost_records(&openable)),
             Box::pin(across(person, async |it| it.withholding_patients(purpose).await)),
         );
         match waiting {
@@ -84,14 +86,16 @@ pub(super) async fn list(caller: &Caller, purpose: &Purposeful, output: Output) 
             Ok(found) => cards.extend(found),
             Err(error) => output.note(&format!("titles are missing: {}", from_sdk(&error).cause())),
         }
+        // The same vaults have the titles, so their outage is reported above.
+        lost.extend(losses.unwrap_or_default());
         records.extend(openable);
     }
     let retitled = Vec::from_iter(cards.iter().filter(|it| it.1.is_retitled()).map(|it| it.0));
     let value = json!({
         "schema": "carecord.records/v1", "records": records, "cards": cards, "retitled": retitled,
-        "awaitingScreening": unscreened, "incomplete": complete.is_err(),
+        "awaitingScreening": unscreened, "lost": lost, "incomplete": complete.is_err(),
     });
-    output.result(&value, || listed(&records, &cards, &session.names()));
+    output.result(&value, || listed(&records, &cards, &lost, &session.names()));
     for patient in &unscreened {
         let name = session.names().of(patient);
         output.note(&format!(
@@ -101,7 +105,12 @@ pub(super) async fn list(caller: &Caller, purpose: &Purposeful, output: Output) 
     complete
 }
 
-fn listed(records: &[Record], cards: &BTreeMap<Id, Card>, names: &Names) -> String {
+fn listed(
+    records: &[Record],
+    cards: &BTreeMap<Id, Card>,
+    lost: &BTreeSet<Id>,
+    names: &Names,
+) -> String {
     let row = |record: &Record| {
         [
             record.id.to_string(),
@@ -110,6 +119,7 @@ fn listed(records: &[Record], cards: &BTreeMap<Id, Card>, names: &Names) -> Stri
             moment(record.created),
             record.size.to_string(),
             match (state(record), record.version) {
+                _ if lost.contains(&record.id) => "lost for good".to_owned(),
                 ("", 2..) => format!("version {}", record.version),
                 (state, _) => state.to_owned(),
             },

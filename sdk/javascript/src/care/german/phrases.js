@@ -4,6 +4,8 @@
 export const PHRASES = {
   "{0} is too large to include.": "{0} ist zu groß und hier nicht enthalten.",
   "{0} does not open ({1}).": "{0} konnte nicht geöffnet werden.",
+  "{0} is permanently lost. Ask its author for a new copy.":
+    "{0} ist dauerhaft verloren. Bitten Sie die Person, die es erstellt hat, um eine neue Kopie.",
   "{0} is not FHIR. Open it to read it.":
     "{0} kann nicht automatisch ausgewertet werden. Öffnen Sie es, um es zu lesen.",
   "{0} is only one page of a longer list.": "{0} enthält nur einen Teil einer längeren Liste.",
