@@ -6,10 +6,10 @@
 pub mod pkcs11;
 
 use std::fs;
-use std::io::Write as _;
 use std::path::Path;
 
 use bytes::Bytes;
+use carecord_files::{PUBLIC_MODE, SECRET_MODE};
 use carecord_proto::msp::{
     FabricCryptoConfig, FabricMspConfig, FabricNodeOUs, FabricOuIdentifier, MspConfig,
 };
@@ -80,6 +80,12 @@ pub fn load_signing_identity(dir: &Path, msp_id: &str) -> Result<SigningIdentity
     Err(Error::Keystore(format!("no key for the certificate in {}: {why}", shown.display())))
 }
 
+/// Whether a file in a keystore is a new key that a renewal has not yet given its final name.
+pub fn is_staged_key(path: &Path) -> bool {
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    name.starts_with("next-") || name == "next_sk"
+}
+
 /// Builds the MSP configuration of an organisation from its CA certificates (PEM).
 pub fn msp_config_from(
     msp_id: &str,
@@ -146,42 +152,30 @@ impl Folder<'_> {
         if !self.admin_certs.is_empty() {
             write_all(&dir.join(ADMIN_CERTS), self.admin_certs)?;
         }
+        if let Some(key) = self.private_key {
+            let path = dir.join(KEYS).join(KEY_FILE);
+            carecord_files::write(&path, key, SECRET_MODE)
+                .map_err(|why| file_error(&path, &why))?;
+        }
         if let Some(certificate) = self.sign_cert {
             write_all(&dir.join(SIGN_CERTS), &[certificate])?;
         }
-        if let Some(key) = self.private_key {
-            write_secret(&dir.join(KEYS), key)?;
-        }
         if let (true, Some((name, _))) = (self.node_ous, self.ca_certs.first()) {
             let text = config_yaml::node_ous(&format!("{CA_CERTS}/{name}"));
-            let path = dir.join(CONFIG_FILE);
-            fs::write(&path, text).map_err(|why| file_error(&path, &why))?;
+            write_all(dir, &[(CONFIG_FILE, text.as_bytes())])?;
         }
         Ok(())
     }
 }
 
 fn write_all(folder: &Path, files: &[(&str, &[u8])]) -> Result<(), Error> {
-    fs::create_dir_all(folder).map_err(|why| file_error(folder, &why))?;
+    carecord_files::create_directory(folder).map_err(|why| file_error(folder, &why))?;
     for (name, content) in files {
         let path = folder.join(name);
-        fs::write(&path, content).map_err(|why| file_error(&path, &why))?;
+        carecord_files::write(&path, content, PUBLIC_MODE)
+            .map_err(|why| file_error(&path, &why))?;
     }
     Ok(())
-}
-
-fn write_secret(folder: &Path, key: &[u8]) -> Result<(), Error> {
-    fs::create_dir_all(folder).map_err(|why| file_error(folder, &why))?;
-    let path = folder.join(KEY_FILE);
-    let mut options = fs::OpenOptions::new();
-    options.write(true).create(true).truncate(true);
-    #[cfg(unix)]
-    {
-        use std::os::unix::fs::OpenOptionsExt;
-        options.mode(0o600);
-    }
-    let written = options.open(&path).and_then(|mut file| file.write_all(key));
-    written.map_err(|why| file_error(&path, &why))
 }
 
 /// All files of a folder that hold PEM, by name; none if there is no folder.
@@ -194,16 +188,11 @@ fn is_pem(content: &[u8]) -> bool {
 }
 
 fn read_files(folder: &Path, is_wanted: fn(&[u8]) -> bool) -> Result<Vec<Bytes>, Error> {
-    let entries = match fs::read_dir(folder) {
-        Ok(entries) => entries,
+    let paths = match carecord_files::list(folder) {
+        Ok(paths) => paths,
         Err(why) if why.kind() == std::io::ErrorKind::NotFound => return Ok(Vec::new()),
         Err(why) => return Err(file_error(folder, &why)),
     };
-    let mut paths = Vec::new();
-    for entry in entries {
-        paths.push(entry.map_err(|why| file_error(folder, &why))?.path());
-    }
-    paths.sort();
     let mut found = Vec::new();
     for path in paths.into_iter().filter(|path| path.is_file()) {
         let content = fs::read(&path).map_err(|why| file_error(&path, &why))?;

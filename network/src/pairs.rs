@@ -9,9 +9,7 @@
 //!
 //! Place in the flow: `carecord cert renew` writes, nodes read.
 
-use std::fs::{self, File, OpenOptions};
-use std::io::Write;
-use std::os::unix::fs::OpenOptionsExt;
+use std::fs;
 use std::path::{Path, PathBuf};
 
 use carecord_ca::Issued;
@@ -20,7 +18,6 @@ use carecord_comm::{Error, TlsIdentity};
 use crate::error::{Failure, Outcome};
 use crate::state::read_credential;
 
-const KEY_MODE: u32 = 0o600;
 const PUBLIC_MODE: u32 = 0o644;
 /// Ending of a file that is to take another's place.
 const DRAFT: &str = ".new";
@@ -78,26 +75,26 @@ pub(crate) fn promote(certificate: &Path, key: &Path) -> Outcome<()> {
 
 /// Writes `text` in the place of what is at `path`, at once.
 pub(crate) fn write_key(path: &Path, text: &str) -> Outcome<()> {
-    rename(&write_draft(path, text, KEY_MODE)?, path)
+    crate::state::replace_secret(path, text.as_bytes())
 }
 
 /// The same for what everybody may read.
 pub(crate) fn write_public(path: &Path, text: &str) -> Outcome<()> {
-    rename(&write_draft(path, text, PUBLIC_MODE)?, path)
+    carecord_files::write(path, text.as_bytes(), PUBLIC_MODE)
+        .map_err(|error| Failure::file(path, &error))
 }
 
 /// Puts `from` in the place of `to`, on the disk when it returns.
 pub(crate) fn rename(from: &Path, to: &Path) -> Outcome<()> {
-    let failed = |error: std::io::Error| Failure::file(to, &error);
-    fs::rename(from, to).map_err(failed)?;
-    let folder = to.parent().unwrap_or_else(|| Path::new("."));
-    File::open(folder).and_then(|folder| folder.sync_all()).map_err(failed)
+    carecord_files::rename(from, to).map_err(|error| Failure::file(to, &error))
 }
 
 /// Writes both drafts; the renames that put them in force, in their order.
 fn lay(certificate: &Path, key: &Path, issued: &Issued) -> Outcome<[(PathBuf, PathBuf); 2]> {
-    let draft = write_draft(certificate, &issued.certificate_pem, PUBLIC_MODE)?;
-    let key_draft = write_draft(key, &issued.key_pem, KEY_MODE)?;
+    let draft = draft_of(certificate);
+    write_public(&draft, &issued.certificate_pem)?;
+    let key_draft = draft_of(key);
+    write_key(&key_draft, &issued.key_pem)?;
     Ok([(key_draft, key.to_owned()), (draft, certificate.to_owned())])
 }
 
@@ -131,18 +128,6 @@ fn draft_of(path: &Path) -> PathBuf {
     let mut name = path.file_name().unwrap_or_default().to_owned();
     name.push(DRAFT);
     path.with_file_name(name)
-}
-
-fn write_draft(path: &Path, text: &str, mode: u32) -> Outcome<PathBuf> {
-    let failed = |error: std::io::Error| Failure::file(path, &error);
-    let draft = draft_of(path);
-    // A draft of a run that was cut short may have other permissions.
-    let _ = fs::remove_file(&draft);
-    let mut options = OpenOptions::new();
-    let mut file = options.write(true).create_new(true).mode(mode).open(&draft).map_err(failed)?;
-    file.write_all(text.as_bytes()).map_err(failed)?;
-    file.sync_all().map_err(failed)?;
-    Ok(draft)
 }
 
 #[cfg(test)]

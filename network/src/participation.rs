@@ -7,7 +7,7 @@ use std::io::{Read, Write};
 use std::net::{TcpStream, ToSocketAddrs};
 use std::time::Duration;
 
-use carecord_comm::{HttpsClient, TlsIdentity};
+use carecord_comm::HttpsClient;
 use carecord_orderer::Consenters;
 use serde::Deserialize;
 use serde_json::Value;
@@ -128,11 +128,11 @@ fn call(session: &Session, node: &NodeEntry, request: &Request<'_>) -> Outcome<A
     })?;
     let admin = session.file().admin(&node.organisation)?;
     let certificate = read_credential(&admin.tls_certificate_file)?;
-    let key = read_credential(&admin.tls_key_file)?;
     let unusable = |error: carecord_comm::Error| {
         Failure::new(Code::Certificate, error).at(admin.tls_certificate_file.display())
     };
-    let identity = TlsIdentity::from_pem(&certificate, &key).map_err(unusable)?;
+    let identity = crate::pairs::load(&admin.tls_certificate_file, &admin.tls_key_file)?
+        .map_err(|pair| unusable(pair.error))?;
     let roots = [read_credential(&node.tls_ca_file)?];
     let client = HttpsClient::new(&roots, Some(identity)).map_err(unusable)?;
     let failed = |error: std::io::Error| {

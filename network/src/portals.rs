@@ -75,7 +75,7 @@ impl Home {
         }
         if !home.config_file().exists() {
             let listen = listen.map_or_else(|| bringup::free_address(file, "portal"), Ok)?;
-            std::fs::create_dir_all(home.path())
+            carecord_files::create_directory(&home.path())
                 .map_err(|error| Failure::file(&home.path(), &error))?;
             Config::new(organisation, channel, listen).save(&home.config_file())?;
         }

@@ -54,7 +54,7 @@ pub fn leave(home: &Path, config: &Config, user: &UserEntry) -> Outcome<String> 
             LessSafeKey::new(key).seal_in_place_append_tag(nonce, Aad::empty(), &mut sealed)
         })
         .map_err(|error| Failure::new(Code::Seal, error))?;
-    std::fs::create_dir_all(&folder).map_err(|error| Failure::file(&folder, &error))?;
+    carecord_files::create_directory(&folder).map_err(|error| Failure::file(&folder, &error))?;
     forget_old(&folder);
     replace_secret(&folder.join(&id), &sealed)?;
     Ok(format!("{}/#/open/{id}/{}", config.url(), hex::encode(secret)))

@@ -167,5 +167,5 @@ fn read(home: &Path, path: &Path) -> Outcome<Member> {
 }
 
 fn made(folder: &Path) -> Outcome<()> {
-    std::fs::create_dir_all(folder).map_err(|error| Failure::file(folder, &error))
+    carecord_files::create_directory(folder).map_err(|error| Failure::file(folder, &error))
 }

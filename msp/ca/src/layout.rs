@@ -9,11 +9,10 @@
 //!   users/<name>@<domain>/{msp,tls}
 //! ```
 
+pub(crate) mod identity;
 mod rotation;
 
 use std::fs;
-use std::io::Write;
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 use crate::{Authority, Error, Issued, Organisation, sealed_key};
@@ -22,10 +21,10 @@ pub use rotation::RootKeys;
 pub(crate) use rotation::{PREVIOUS_KEY_FILE, from_bundle};
 
 /// Permissions of a private key's file.
-pub(crate) const KEY_MODE: u32 = 0o600;
+pub(crate) const KEY_MODE: u32 = carecord_files::SECRET_MODE;
 pub(crate) const PUBLIC_MODE: u32 = 0o644;
 /// File name that cryptogen gives every private key.
-const KEY_FILE: &str = "priv_sk";
+pub(crate) const KEY_FILE: &str = "priv_sk";
 
 /// Which of the two trees an organisation lies in.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -207,12 +206,28 @@ impl MemberFolder {
         signing: &Issued,
         tls: &Issued,
     ) -> Result<(), Error> {
-        write_msp(&self.msp(), organisation)?;
-        write_file(&self.certificate(), &signing.certificate_pem, PUBLIC_MODE)?;
-        write_file(&self.key(), &signing.key_pem, KEY_MODE)?;
-        write_file(&self.tls_ca(), organisation.tls_ca().certificate_pem(), PUBLIC_MODE)?;
-        write_file(&self.tls_certificate(), &tls.certificate_pem, PUBLIC_MODE)?;
-        write_file(&self.tls_key(), &tls.key_pem, KEY_MODE)
+        let write = || {
+            write_msp(&self.msp(), organisation)?;
+            self.replace_identity(signing)?;
+            write_file(&self.tls_ca(), organisation.tls_ca().certificate_pem(), PUBLIC_MODE)?;
+            write_file(&self.tls_certificate(), &tls.certificate_pem, PUBLIC_MODE)?;
+            write_file(&self.tls_key(), &tls.key_pem, KEY_MODE)
+        };
+        // A batch is only for files that nothing relies on yet.
+        if self.root.exists() {
+            return write();
+        }
+        carecord_files::batch(&self.root, write).map_err(file_error(&self.root))?
+    }
+
+    /// Replaces the signing certificate and its key. The MSP can be loaded at every moment, also after a power failure.
+    pub fn replace_identity(&self, signing: &Issued) -> Result<(), Error> {
+        identity::replace(
+            &self.certificate(),
+            &self.key(),
+            &signing.certificate_pem,
+            &signing.key_pem,
+        )
     }
 }
 
@@ -257,7 +272,8 @@ fn write_msp(msp: &Path, organisation: &Organisation) -> Result<(), Error> {
     let tls_ca = organisation.tls_ca().certificate_pem();
     write_file(&msp.join("cacerts").join(ca_file(domain)), ca, PUBLIC_MODE)?;
     write_file(&msp.join("tlscacerts").join(tls_ca_file(domain)), tls_ca, PUBLIC_MODE)?;
-    create_folder(&msp.join("admincerts"))?;
+    let admins = msp.join("admincerts");
+    carecord_files::create_directory(&admins).map_err(file_error(&admins))?;
     write_file(&msp.join("config.yaml"), &node_ous(domain), PUBLIC_MODE)
 }
 
@@ -298,23 +314,12 @@ fn check_name(name: &str) -> Result<(), Error> {
     Ok(())
 }
 
-fn create_folder(folder: &Path) -> Result<(), Error> {
-    fs::create_dir_all(folder).map_err(|source| Error::File { path: folder.to_owned(), source })
+pub(crate) fn write_file(path: &Path, content: &str, mode: u32) -> Result<(), Error> {
+    carecord_files::write(path, content.as_bytes(), mode).map_err(file_error(path))
 }
 
-pub(crate) fn write_file(path: &Path, content: &str, mode: u32) -> Result<(), Error> {
-    if let Some(folder) = path.parent() {
-        create_folder(folder)?;
-    }
-    let failed = |source| Error::File { path: path.to_owned(), source };
-    let mut file = fs::OpenOptions::new()
-        .write(true)
-        .create(true)
-        .truncate(true)
-        .mode(mode)
-        .open(path)
-        .map_err(failed)?;
-    file.write_all(content.as_bytes()).map_err(failed)
+pub(crate) fn file_error(path: &Path) -> impl FnOnce(std::io::Error) -> Error {
+    move |source| Error::File { path: path.to_owned(), source }
 }
 
 fn read(path: &Path) -> Result<String, Error> {

@@ -70,7 +70,7 @@ impl Ca {
         let tls = config.tls.as_ref().map(|files| files.load(passphrase)).transpose()?;
         let secrets = Secrets::new(config.secret_cost)?;
         // Hashes of secrets lie here: nobody else's to read.
-        std::fs::create_dir_all(&config.data_dir)
+        carecord_files::create_directory(&config.data_dir)
             .and_then(|()| {
                 std::fs::set_permissions(&config.data_dir, Permissions::from_mode(0o700))
             })

@@ -11,9 +11,9 @@ mod records;
 
 use std::path::Path;
 
-use carecord_database::Access;
+use carecord_database::{Access, Database};
 use parking_lot::Mutex;
-use rocksdb::{DB, Direction, IteratorMode, Options, WriteBatch, WriteOptions};
+use rocksdb::{Direction, IteratorMode, Options, WriteBatch};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use sha2::{Digest, Sha256};
@@ -58,7 +58,7 @@ pub enum StoreError {
 
 /// The database of one CA.
 pub struct Store {
-    db: DB,
+    db: Database,
     decoy_key: [u8; 32],
     writing: Mutex<()>,
 }
@@ -80,7 +80,7 @@ impl Store {
                 let mut batch = WriteBatch::default();
                 batch.put(keys::FORMAT, FORMAT);
                 batch.put(keys::DECOY_KEY, key);
-                db.write_opt(batch, &synced())?;
+                db.write_synced(batch)?;
             }
         }
         let key = db.get(keys::DECOY_KEY)?.unwrap_or_default();
@@ -166,7 +166,7 @@ impl Store {
                 batch.delete(&key);
             }
         }
-        self.db.write_opt(batch, &synced())?;
+        self.db.write_synced(batch)?;
         Ok(())
     }
 
@@ -190,7 +190,7 @@ impl Store {
             }
         }
         self.append(&mut batch, logged)?;
-        self.db.write_opt(batch, &synced())?;
+        self.db.write_synced(batch)?;
         Ok(())
     }
 
@@ -231,12 +231,6 @@ fn options() -> Options {
     options.set_keep_log_file_num(2);
     options.set_max_log_file_size(1 << 20);
     options.set_stats_dump_period_sec(0);
-    options
-}
-
-fn synced() -> WriteOptions {
-    let mut options = WriteOptions::default();
-    options.set_sync(true);
     options
 }
 

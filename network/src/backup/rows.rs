@@ -11,8 +11,8 @@ use std::fs::File;
 use std::io::{BufReader, BufWriter, Read, Write};
 use std::path::Path;
 
-use carecord_database::{Access, with_default_options};
-use rocksdb::{DB, IteratorMode, Options, WriteBatch, WriteOptions};
+use carecord_database::{Access, Database, with_default_options};
+use rocksdb::{DB, IteratorMode, Options, WriteBatch};
 
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
@@ -66,7 +66,7 @@ impl From<std::io::Error> for Dump {
 }
 
 /// A second instance beside the node's; it keeps open every file that it needs.
-fn open(from: &Path, scratch: &Path) -> Result<(DB, Vec<String>), Dump> {
+fn open(from: &Path, scratch: &Path) -> Result<(Database, Vec<String>), Dump> {
     let mut options = Options::default();
     options.set_max_open_files(-1);
     let columns = DB::list_cf(&options, from)?;
@@ -156,11 +156,9 @@ impl Pending {
         self.batch.len() >= BATCH || self.bytes >= BATCH_BYTES
     }
 
-    fn write(&mut self, db: &DB) -> Result<(), rocksdb::Error> {
-        let mut synced = WriteOptions::default();
-        synced.set_sync(true);
+    fn write(&mut self, db: &Database) -> Result<(), rocksdb::Error> {
         self.bytes = 0;
-        db.write_opt(std::mem::take(&mut self.batch), &synced)
+        db.write_synced(std::mem::take(&mut self.batch))
     }
 }
 

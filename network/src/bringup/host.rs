@@ -127,6 +127,8 @@ pub(crate) fn begin(dir: &NetworkDir) -> Outcome<File> {
     crate::state::private_dir(dir.root())?;
     let mark = File::create(&path).and_then(|mark| mark.lock().map(|()| mark));
     let mark = mark.map_err(|error| Failure::file(&path, &error))?;
+    // Without the mark, the next attempt would refuse the files of this one.
+    carecord_files::sync_directory(dir.root()).map_err(|error| Failure::file(&path, &error))?;
     if dir.has_network() {
         init::refuse_old_folder(dir)?;
     }

@@ -36,13 +36,15 @@ pub fn init(
 pub(crate) fn init_demo(dir: &NetworkDir, output: Output) -> Outcome<()> {
     let (root, marker) = (dir.root(), dir.root().join(UNFINISHED_DEMO));
     let failed = |error: std::io::Error| Failure::file(root, &error);
-    std::fs::create_dir_all(root).map_err(failed)?;
+    carecord_files::create_directory(root).map_err(failed)?;
     let _alone = alone(&marker)?;
     if !dir.has_network() {
         if !marker.exists() {
             refuse_old_folder(dir)?;
             crate::state::private_dir(root)?;
+            // Empty, so it needs no temporary file, which would make the directory look used after a crash.
             std::fs::write(&marker, "").map_err(failed)?;
+            carecord_files::sync_directory(root).map_err(failed)?;
         } else if dir.organizations().exists() {
             // No node has started yet, and all other files are overwritten.
             std::fs::remove_dir_all(dir.organizations()).map_err(failed)?;
@@ -55,6 +57,22 @@ pub(crate) fn init_demo(dir: &NetworkDir, output: Output) -> Outcome<()> {
 }
 
 fn make(
+    dir: &NetworkDir,
+    topology: &Topology,
+    text: &str,
+    addresses: &[ports::Addresses],
+    output: Output,
+) -> Outcome<NetworkFile> {
+    // Nothing relies on these files until `network.json` exists.
+    let write = || write_files(dir, topology, text, addresses, output);
+    let file = carecord_files::batch(dir.root(), write)
+        .map_err(|error| Failure::file(dir.root(), &error))??;
+    save(dir, &file)?;
+    if topology.ca { super::cas::add_all(dir, file, output) } else { Ok(file) }
+}
+
+/// Writes everything except `network.json`, whose content it returns.
+fn write_files(
     dir: &NetworkDir,
     topology: &Topology,
     text: &str,
@@ -81,8 +99,7 @@ fn make(
         test_network::configure_nodes(&file)?;
         test_network::link_files(dir, &file)?;
     }
-    save(dir, &file)?;
-    if topology.ca { super::cas::add_all(dir, file, output) } else { Ok(file) }
+    Ok(file)
 }
 
 /// Takes away what [`make`] has written; a folder that was there before stays, empty as it was.

@@ -70,7 +70,8 @@ fn write_to(out: &Path, dir: &NetworkDir, file: &NetworkFile) -> Outcome<()> {
         metrics_token::ensure(dir.root(), &organisation.msp_id)?;
         // Prometheus can only watch a directory that exists.
         let targets = services::directory(out, &organisation.name);
-        std::fs::create_dir_all(&targets).map_err(|error| Failure::file(&targets, &error))?;
+        carecord_files::create_directory(&targets)
+            .map_err(|error| Failure::file(&targets, &error))?;
         let nodes = file.nodes.iter().filter(|node| node.organisation == organisation.name);
         text += &nodes_job(dir, organisation, &Vec::from_iter(nodes));
         text += &services_job(organisation);

@@ -129,7 +129,7 @@ fn spawn(node: &NodeEntry, log_begin: u64) -> Outcome<Child> {
         Failure::new(Code::File, format!("cannot find the carecord binary: {error}"))
     })?;
     if let Some(folder) = node.log_file.parent() {
-        std::fs::create_dir_all(folder).map_err(|error| failed(folder, &error))?;
+        carecord_files::create_directory(folder).map_err(|error| failed(folder, &error))?;
     }
     let log = OpenOptions::new()
         .create(true)

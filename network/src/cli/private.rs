@@ -162,7 +162,7 @@ impl Ask {
 }
 
 fn save(folder: &Path, answers: &[(String, SignedReceipt, Receipt)]) -> Outcome<()> {
-    std::fs::create_dir_all(folder).map_err(|error| Failure::file(folder, &error))?;
+    carecord_files::create_directory(folder).map_err(|error| Failure::file(folder, &error))?;
     for (name, signed, receipt) in answers {
         let hash = hex::encode(&receipt.key_hash);
         let short = hash.get(..HASH_SHOWN).unwrap_or_default();

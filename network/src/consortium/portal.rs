@@ -36,7 +36,7 @@ pub(super) fn configure(dir: &NetworkDir, own: Own<'_>, wanted: &Portal) -> Outc
     let home = Home::add((dir, &dir.read()?), own.name(), own.file.channel(), None)?;
     let path = home.config_file();
     if retired(&home).exists() {
-        std::fs::rename(retired(&home), &path).map_err(|it| Failure::file(&path, &it))?;
+        carecord_files::rename(&retired(&home), &path).map_err(|it| Failure::file(&path, &it))?;
     }
     let (before, was_running, mut after) = (read_text(&path)?, home.runs(), settings(&home)?);
     if describe(dir).is_none_or(|it| keys(&it) != keys(wanted)) {
@@ -59,7 +59,7 @@ pub(super) fn retire(dir: &NetworkDir) -> Outcome<()> {
     let Some(home) = of(dir) else { return Ok(()) };
     home.stop()?;
     remove_if_present(&Service::portal(dir, &home.organisation).target_file())?;
-    std::fs::rename(home.config_file(), retired(&home))
+    carecord_files::rename(&home.config_file(), &retired(&home))
         .map_err(|it| Failure::file(&home.path(), &it))
 }
 

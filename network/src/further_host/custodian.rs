@@ -20,7 +20,7 @@ use crate::state::NodeEntry;
 pub(crate) fn create_first_key(data_dir: &Path) -> Outcome<()> {
     let path = data_dir.join(super::CUSTODIAN_KEY);
     let vault = path.with_file_name("");
-    std::fs::create_dir_all(&vault).map_err(|error| Failure::file(&vault, &error))?;
+    carecord_files::create_directory(&vault).map_err(|error| Failure::file(&vault, &error))?;
     let created = carecord_vault::custodian_key(&path);
     created.map(drop).map_err(|error| Failure::new(Code::Vault, error).at(path.display()))
 }

@@ -91,7 +91,7 @@ fn reissue(session: &Session, old: &UserEntry, hospital: &str) -> Outcome<()> {
 /// Durable when it returns, because the original is deleted afterwards.
 fn copy_tree(from: &Path, to: &Path) -> std::io::Result<()> {
     if from.is_dir() {
-        std::fs::create_dir_all(to)?;
+        carecord_files::create_directory(to)?;
         for entry in std::fs::read_dir(from)? {
             let name = entry?.file_name();
             copy_tree(&from.join(&name), &to.join(&name))?;

@@ -1,8 +1,7 @@
 //! Writes everything in a host directory except the ledgers. `network.json` comes last, and marks the import as finished.
 
-use std::fs::File;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use carecord_ca::layout::MemberFolder;
 use carecord_ca::{Organisation, Person, Validity};
@@ -12,7 +11,7 @@ use prost::Message;
 use super::credentials::{Credentials, NodeCredentials, server_name};
 use super::identity::{Identity, KeyPair};
 use super::source::Source;
-use super::{Host, channels, failure, files};
+use super::{Host, channels, failure};
 use crate::bringup::{self, CA_DAYS, ca_failure, now_unix_s};
 use crate::configuring::{self, port_of};
 use crate::error::{Failure, Outcome};
@@ -57,17 +56,8 @@ pub(super) fn write(host: &Host, credentials: &Credentials, ports: &mut Vec<u16>
     let session = Session::of(dir.clone(), dir.completed(writer.file)?);
     Card::issue(&session, &authorities.name, host.plan.kind.unwrap_or(OrgKind::Hospital))?;
     write_renewal_settings(dir, session.file())?;
-    sync_directories(dir.root())?;
+    carecord_files::sync_tree(dir.root()).map_err(|error| Failure::file(dir.root(), &error))?;
     bringup::save(dir, session.file())
-}
-
-/// Files are synced when they are written, but the entries of new directories are not.
-fn sync_directories(dir: &Path) -> Outcome<()> {
-    files::list(dir)?
-        .iter()
-        .filter(|it| it.is_dir() && files::name(it) != "lost+found")
-        .try_for_each(|it| sync_directories(it))?;
-    File::open(dir).and_then(|it| it.sync_all()).map_err(|error| Failure::file(dir, &error))
 }
 
 /// A renewed certificate can have another subject, and chaincode often identifies an owner by the subject.

@@ -95,9 +95,8 @@ impl NodeConfig {
     }
 
     pub(super) fn tls_ca_files(&self) -> Vec<PathBuf> {
-        let folders = TLS_CAS.iter().flat_map(|name| std::fs::read_dir(self.msp_dir.join(name)));
-        let files = folders.flatten().flatten().map(|entry| entry.path());
-        let mut files = Vec::from_iter(files.filter(|path| path.is_file()));
+        let lists = TLS_CAS.iter().flat_map(|name| carecord_files::list(&self.msp_dir.join(name)));
+        let mut files = Vec::from_iter(lists.flatten().filter(|path| path.is_file()));
         files.sort();
         files
     }

@@ -27,7 +27,7 @@ pub(super) fn forget(mut config: NodeConfig) -> Outcome<NodeConfig> {
         if !channel.orderers.contains(&config.name) && data.exists() {
             let aside =
                 config.data_dir.with_file_name(format!("lost-{}-{}", channel.name, now_unix_s()));
-            std::fs::rename(&data, &aside).map_err(|error| Failure::file(&data, &error))?;
+            carecord_files::rename(&data, &aside).map_err(|error| Failure::file(&data, &error))?;
             tracing::warn!(channel = channel.name, aside = %aside.display(), "the channel was recovered without this orderer; its old log is put aside");
         }
     }

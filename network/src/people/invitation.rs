@@ -8,7 +8,6 @@
 
 mod again;
 
-use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
 
 use carecord_ca::attributes::{INVITED_UNTIL, PATIENT, ROLE, SUBJECT};
@@ -201,8 +200,7 @@ pub fn accept(
         refuse_old_folder(dir).map_err(|it| {
             it.hint("each user's keys need their own directory. Choose another with --dir")
         })?;
-        let made = std::fs::DirBuilder::new().recursive(true).mode(0o700).create(dir.root());
-        made.map_err(|error| Failure::file(dir.root(), &error))?;
+        crate::state::private_dir(dir.root())?;
     }
     if !dir.has_network() {
         invitation.enrol(&user)?;

@@ -3,16 +3,10 @@
 use carecord_ca::Issued;
 use carecord_ca::layout::MemberFolder;
 
+use crate::bringup::ca_failure;
 use crate::error::Outcome;
-use crate::pairs::{rename, write_key, write_public};
-
-/// A key beside the one in force: whoever reads an MSP takes the one that fits the certificate.
-const NEXT_KEY: &str = "next_sk";
 
 /// Puts a signing certificate and its key in force; at every moment a key is there for the certificate.
 pub fn signing(member: &MemberFolder, issued: &Issued) -> Outcome<()> {
-    let next = member.key().with_file_name(NEXT_KEY);
-    write_key(&next, &issued.key_pem)?;
-    write_public(&member.certificate(), &issued.certificate_pem)?;
-    rename(&next, &member.key())
+    member.replace_identity(issued).map_err(ca_failure)
 }

@@ -113,9 +113,8 @@ fn signing_slot(msp_dir: &Path) -> Option<Slot> {
 }
 
 fn files_in(directory: &Path) -> Vec<PathBuf> {
-    let entries = std::fs::read_dir(directory).into_iter().flatten().flatten();
-    let mut files = Vec::from_iter(entries.map(|entry| entry.path()).filter(|it| it.is_file()));
-    files.sort();
+    let mut files = carecord_files::list(directory).unwrap_or_default();
+    files.retain(|path| path.is_file());
     files
 }
 

@@ -65,8 +65,8 @@ impl Issuers {
 impl Roots {
     fn in_directory(directory: &Path) -> Self {
         let mut roots = Self::default();
-        for entry in std::fs::read_dir(directory).into_iter().flatten().flatten() {
-            roots.add(&read_credential(&entry.path()).unwrap_or_default());
+        for path in carecord_files::list(directory).unwrap_or_default() {
+            roots.add(&read_credential(&path).unwrap_or_default());
         }
         roots
     }

@@ -82,7 +82,7 @@ fn set_directory(directory: &Path, roots: &[String]) -> Outcome<()> {
     }
     let (mut present, mut retired, mut added) = (Vec::new(), Vec::new(), Vec::new());
     for (path, _) in certificates::below(directory).map_err(|it| Failure::file(directory, &it))? {
-        if crate::test_network::is_root_link(&path) {
+        if crate::test_network::is_root_link(&path) || carecord_files::is_draft(&path) {
             continue;
         }
         let pem = read_text(&path)?;

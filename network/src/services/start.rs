@@ -42,7 +42,7 @@ pub(crate) fn start(
 }
 
 fn spawn(dir: &NetworkDir, arguments: &[&str], log: &Path) -> std::io::Result<Child> {
-    std::fs::create_dir_all(log.with_file_name(""))?;
+    carecord_files::create_directory(&log.with_file_name(""))?;
     let log = OpenOptions::new().create(true).append(true).open(log)?;
     Command::new(std::env::current_exe()?)
         .args(arguments)

@@ -66,7 +66,8 @@ fn link(path: &Path, target: &Path) -> Outcome<()> {
     let shared = parent.iter().zip(target).take_while(|(one, other)| one == other).count();
     let mut relative = PathBuf::from_iter(parent.iter().skip(shared).map(|_| ".."));
     relative.extend(target.iter().skip(shared));
-    std::fs::create_dir_all(parent)
+    carecord_files::create_directory(parent)
         .and_then(|()| std::os::unix::fs::symlink(relative, path))
+        .and_then(|()| carecord_files::sync_directory(parent))
         .map_err(|error| Failure::file(path, &error))
 }

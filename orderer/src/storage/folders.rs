@@ -11,7 +11,7 @@
 //! No channel's name begins with a dot, so none of the last four can be a channel.
 
 use std::fs::{self, File};
-use std::io::{self, Write};
+use std::io;
 use std::path::{Path, PathBuf};
 
 use carecord_channel::config::names::check_channel_id;
@@ -60,7 +60,7 @@ impl Folders {
         let folders = Self::at(data);
         for name in [JOINING, REMOVING, REMOVED] {
             let path = data.join(name);
-            fs::create_dir_all(&path).map_err(|source| disk(&path, source))?;
+            carecord_files::create_directory(&path).map_err(|source| disk(&path, source))?;
         }
         folders.sweep(JOINING)?;
         folders.finish_removals()?;
@@ -105,7 +105,7 @@ impl Folders {
         if draft.exists() {
             delete(&draft)?;
         }
-        fs::create_dir_all(&draft).map_err(|source| disk(&draft, source))?;
+        carecord_files::create_directory(&draft).map_err(|source| disk(&draft, source))?;
         Ok(Folder(draft))
     }
 
@@ -114,7 +114,8 @@ impl Folders {
         let (old, before) = (self.folder(channel)?.0, self.data.join(BEFORE));
         if old.is_dir() {
             let kept = before.join(format!("{channel}-{number}-{}", Incarnation::random()));
-            let moved = fs::create_dir_all(&before).and_then(|()| fs::rename(&old, &kept));
+            let moved = carecord_files::create_directory(&before)
+                .and_then(|()| carecord_files::rename(&old, &kept));
             moved.map_err(|source| disk(&kept, source))?;
         }
         self.place(channel, draft)
@@ -260,12 +261,9 @@ impl Folder {
 
     /// Replaces a small file: after a crash it is the old one or the new one.
     pub(crate) fn write(&self, name: &str, bytes: &[u8]) -> Result<(), Error> {
-        let (path, half) = (self.0.join(name), self.0.join(format!("{name}.new")));
-        let written = File::create(&half)
-            .and_then(|mut file| file.write_all(bytes).and_then(|()| file.sync_all()))
-            .and_then(|()| fs::rename(&half, &path));
-        written.map_err(|source| disk(&path, source))?;
-        sync(&self.0)
+        let path = self.0.join(name);
+        carecord_files::write(&path, bytes, carecord_files::PUBLIC_MODE)
+            .map_err(|source| disk(&path, source))
     }
 }
 
@@ -275,8 +273,7 @@ fn children(path: &Path) -> io::Result<Vec<String>> {
 }
 
 fn sync(folder: &Path) -> Result<(), Error> {
-    let synced = File::open(folder).and_then(|folder| folder.sync_all());
-    synced.map_err(|source| disk(folder, source))
+    carecord_files::sync_directory(folder).map_err(|source| disk(folder, source))
 }
 
 fn disk(path: &Path, source: io::Error) -> Error {

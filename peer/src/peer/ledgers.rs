@@ -1,7 +1,6 @@
 //! Opens the peer's ledgers at start-up, and creates one when the peer joins a channel.
 
 use std::{
-    io::Write,
     path::{Path, PathBuf},
     sync::Arc,
 };
@@ -84,15 +83,8 @@ impl Peer {
 
     /// Keeps the genesis block until the ledger is complete, so that a crash in between is made good at the next start.
     fn note_joining(&self, channel_id: &str, genesis: &Block) -> Result<PathBuf, Error> {
-        let folder = self.config.data_dir.join(JOINING);
-        let path = folder.join(channel_id);
-        create_folder(&folder)
-            .and_then(|()| std::fs::File::create(&path))
-            .and_then(|mut file| {
-                file.write_all(&genesis.encode_to_vec())?;
-                file.sync_all()?;
-                std::fs::File::open(&folder)?.sync_all()
-            })
+        let path = self.config.data_dir.join(JOINING).join(channel_id);
+        carecord_files::write(&path, &genesis.encode_to_vec(), carecord_files::PUBLIC_MODE)
             .map_err(|source| Error::Folder { path: path.clone(), source })?;
         Ok(path)
     }
@@ -149,11 +141,7 @@ impl Peer {
 fn entries(folder: &Path) -> Result<Vec<PathBuf>, Error> {
     let read = || -> std::io::Result<Vec<PathBuf>> {
         create_folder(folder)?;
-        let mut entries: Vec<_> = std::fs::read_dir(folder)?
-            .map(|entry| Ok(entry?.path()))
-            .collect::<std::io::Result<_>>()?;
-        entries.sort();
-        Ok(entries)
+        carecord_files::list(folder)
     };
     read().map_err(|source| Error::Folder { path: folder.to_owned(), source })
 }

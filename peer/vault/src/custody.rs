@@ -4,9 +4,8 @@
 //! it, and only so many a day for one reader and for one organisation. Guardians and recovered patients get their keys in the same way.
 
 use std::collections::BTreeMap;
-use std::fs::{File, OpenOptions};
-use std::io::{ErrorKind, Read, Write};
-use std::os::unix::fs::OpenOptionsExt;
+use std::fs::File;
+use std::io::{ErrorKind, Read};
 use std::path::Path;
 
 use carecord_health::access;
@@ -25,8 +24,6 @@ use crate::quota::Quota;
 use crate::refusals::Reason;
 use crate::requests::{Asked, id, kid};
 use crate::service::{Inner, now};
-
-const SECRET_MODE: u32 = 0o600;
 
 /// The key pair of a vault as custodian; made at its first start, readable by its owner only.
 ///
@@ -49,16 +46,8 @@ pub fn custodian_key(path: &Path) -> Result<EncryptionKey, Error> {
 }
 
 fn write_key(path: &Path, key: &EncryptionKey) -> Result<(), Error> {
-    let failed = |source| Error::disk(path)(source);
-    let draft = path.with_extension("new");
-    let mut options = OpenOptions::new();
-    let options = options.write(true).create(true).truncate(true).mode(SECRET_MODE);
-    let mut file = options.open(&draft).map_err(failed)?;
-    file.write_all(&key.to_bytes()).and_then(|()| file.sync_all()).map_err(failed)?;
-    std::fs::rename(&draft, path).map_err(failed)?;
-    let folder = path.parent().unwrap_or_else(|| Path::new("."));
-    File::open(folder).and_then(|folder| folder.sync_all()).map_err(failed)?;
-    Ok(())
+    carecord_files::write(path, key.to_bytes().as_slice(), carecord_files::SECRET_MODE)
+        .map_err(Error::disk(path))
 }
 
 impl VaultService {
@@ -86,6 +75,11 @@ impl Inner {
     /// The public key that the organisation's administrator registers.
     pub(crate) fn custodian(&self, signed: &SignedRequest) -> Result<CustodianResponse, Error> {
         let caller: Verified<CustodianHeader> = self.verify(signed)?;
+        // Such a vault releases no key, so it must not count as serving.
+        if self.store.recent_writes() == crate::store::Writes::Stalled {
+            let source = std::io::ErrorKind::TimedOut.into();
+            return Err(Error::Disk { what: "the key store".to_owned(), source });
+        }
         let write_obstacle = if self.has_other_key(&caller.header.channel_id) {
             "its vault's key is not the registered one"
         } else if self.is_store_damaged() {

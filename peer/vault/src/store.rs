@@ -29,9 +29,9 @@
 use std::ops::ControlFlow;
 use std::path::Path;
 
-use carecord_database::Access;
+use carecord_database::{Access, Database};
 use parking_lot::{Mutex, MutexGuard};
-use rocksdb::{DB, Options, PrefixRange, ReadOptions, WriteBatch, WriteOptions};
+use rocksdb::{Options, PrefixRange, ReadOptions, WriteBatch};
 
 use crate::Error;
 use crate::claims::Usage;
@@ -46,7 +46,7 @@ type Visit<'a> = dyn FnMut(&str, &[u8]) -> Result<ControlFlow<()>, Error> + 'a;
 
 /// The database; one process has it open.
 pub struct Store {
-    pub(crate) db: DB,
+    pub(crate) db: Database,
     /// Held from looking something up to writing it, so that of two requests at once one comes first.
     writes: Mutex<Remembered>,
     pub(crate) usage: Mutex<Usage>,
@@ -123,10 +123,8 @@ impl Store {
     }
 
     pub(crate) fn write(&self, batch: WriteBatch) -> Result<(), Error> {
-        let mut options = WriteOptions::default();
-        options.set_sync(true);
         let written = self.journal.keys_of(&batch);
-        self.db.write_opt(batch, &options)?;
+        self.db.write_synced(batch)?;
         self.journal.append(written);
         Ok(())
     }

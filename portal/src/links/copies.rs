@@ -43,7 +43,8 @@ impl Copies {
     pub(super) fn open(home: &Path) -> Outcome<Self> {
         let copies =
             Self { folder: home.join("links"), bytes: Mutex::new(0), ids: Mutex::default() };
-        std::fs::create_dir_all(&copies.folder).map_err(|it| Failure::file(&copies.folder, &it))?;
+        carecord_files::create_directory(&copies.folder)
+            .map_err(|it| Failure::file(&copies.folder, &it))?;
         *copies.bytes.lock() = copies.all().iter().map(|id| copies.bytes_of(id)).sum();
         for id in copies.all() {
             if let Ok(about) = copies.find(&id) {
@@ -101,7 +102,7 @@ impl Copies {
     }
 
     fn write(&self, id: &Id, about: &About, files: &[String]) -> Outcome<()> {
-        std::fs::create_dir_all(self.of(id))
+        carecord_files::create_directory(&self.of(id))
             .map_err(|error| Failure::file(&self.folder, &error))?;
         for (file, sealed) in files.iter().enumerate() {
             replace_secret(&self.path(id, file), sealed.as_bytes())?;

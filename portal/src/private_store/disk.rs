@@ -47,7 +47,8 @@ pub(super) struct UserValues<'a> {
 impl PrivateStore {
     pub(crate) fn open(home: &Path) -> Outcome<Self> {
         let directory = home.join("private");
-        std::fs::create_dir_all(&directory).map_err(|error| Failure::file(&directory, &error))?;
+        carecord_files::create_directory(&directory)
+            .map_err(|error| Failure::file(&directory, &error))?;
         Ok(Self { directory, locks: Default::default(), bytes: Mutex::default() })
     }
 

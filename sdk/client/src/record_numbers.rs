@@ -140,7 +140,8 @@ fn read<T: Default + DeserializeOwned>(path: &Path, damaged: &str) -> Outcome<T>
 
 fn update(home: &Path, change: impl FnOnce(&mut Vec<Link>) -> Outcome<()>) -> Outcome<()> {
     let directory = directory(home);
-    std::fs::create_dir_all(&directory).map_err(|error| Failure::file(&directory, &error))?;
+    carecord_files::create_directory(&directory)
+        .map_err(|error| Failure::file(&directory, &error))?;
     let _alone = alone(&file(home))?;
     let mut links = history(home)?;
     change(&mut links)?;

@@ -6,6 +6,7 @@ mod failover;
 mod failure;
 mod fault;
 mod named_peer;
+mod pair;
 mod presence;
 mod renewed;
 mod retry;
@@ -136,12 +137,9 @@ impl Session {
                 &user.certificate_file,
             )));
         }
-        let certificate = read_credential(&user.certificate_file)?;
-        let key = read_credential(&user.key_file)?;
-        let identity =
-            SigningIdentity::from_pem(&user.msp_id, &certificate, &key).map_err(|error| {
-                Failure::new(Code::Certificate, error).at(user.certificate_file.display())
-            })?;
+        let identity = pair::load(&user.certificate_file, &user.key_file, |certificate, key| {
+            SigningIdentity::from_pem(&user.msp_id, certificate, key)
+        })?;
         Ok(Arc::new(RenewedSigner::new(Arc::new(identity), &user.certificate_file)))
     }
 
@@ -172,10 +170,8 @@ fn dial_as(node: &NodeEntry, user: &UserEntry) -> Outcome<Channel> {
 
 fn client_tls(node: &NodeEntry, user: &UserEntry) -> Outcome<ClientTls> {
     let roots = [read_credential(&node.tls_ca_file)?];
-    let certificate = read_credential(&user.tls_certificate_file)?;
-    let key = read_credential(&user.tls_key_file)?;
-    let identity = TlsIdentity::from_pem(&certificate, &key)
-        .map_err(|error| unusable(&user.tls_certificate_file, error))?;
+    let identity =
+        pair::load(&user.tls_certificate_file, &user.tls_key_file, TlsIdentity::from_pem)?;
     ClientTls::new(&roots, Some(identity)).map_err(|error| unusable(&node.tls_ca_file, error))
 }
 

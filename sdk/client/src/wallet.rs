@@ -308,7 +308,7 @@ fn kept(path: &Path, make: impl FnOnce() -> Outcome<Vec<u8>>) -> Outcome<Vec<u8>
         return Ok(bytes);
     }
     let folder = path.parent().unwrap_or_else(|| Path::new("."));
-    std::fs::create_dir_all(folder).map_err(|error| Failure::file(folder, &error))?;
+    carecord_files::create_directory(folder).map_err(|error| Failure::file(folder, &error))?;
     let _alone = alone(folder)?;
     // Somebody else may have been faster.
     if let Ok(bytes) = std::fs::read(path) {

@@ -5,14 +5,16 @@
 //! signcerts/cert.pem   keystore/<key id>_sk   tlscacerts/tls-<name>.pem                    (profile tls)
 //! ```
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
+use carecord_msp::SigningIdentity;
+use carecord_msp::keystore::is_staged_key;
 use sha2::{Digest, Sha256};
 use zeroize::Zeroizing;
 
 use super::{Credential, Enrollment};
 use crate::Error;
-use crate::layout::{KEY_MODE, PUBLIC_MODE, node_ous_of, write_file};
+use crate::layout::{KEY_FILE, PUBLIC_MODE, file_error, identity, node_ous_of, write_file};
 
 const CERTIFICATE: &str = "cert.pem";
 
@@ -25,7 +27,7 @@ pub struct MspNames {
     pub tls: bool,
 }
 
-/// Writes the folder; what lay there under the same names is replaced, keys only after their certificate's chain.
+/// Writes the MSP directory. An existing certificate and key are replaced under their names, which other files may refer to.
 pub fn write_msp(folder: &Path, enrollment: &Enrollment, names: &MspNames) -> Result<(), Error> {
     let mut chain: Vec<String> = pem::parse_many(&enrollment.chain_pem)
         .map_err(|error| Error::Authority { name: "chain".to_owned(), reason: error.to_string() })?
@@ -52,44 +54,48 @@ pub fn write_msp(folder: &Path, enrollment: &Enrollment, names: &MspNames) -> Re
         let yaml = node_ous_of(&format!("{certifier}/{file}"));
         write_file(&folder.join("config.yaml"), &yaml, PUBLIC_MODE)?;
     }
-    let credential = &enrollment.credential;
-    let id = hex::encode(Sha256::digest(&credential.certificate_pem));
+    let Credential { certificate_pem, key_pem } = &enrollment.credential;
+    let signcerts = folder.join("signcerts");
+    let certificate_file = carecord_files::list(&signcerts).unwrap_or_default().into_iter().next();
+    let certificate_file = certificate_file.unwrap_or_else(|| signcerts.join(CERTIFICATE));
     let keystore = folder.join("keystore");
-    write_file(&keystore.join(format!("{id}_sk")), &credential.key_pem, KEY_MODE)?;
-    write_file(
-        &folder.join("signcerts").join(CERTIFICATE),
-        &credential.certificate_pem,
-        PUBLIC_MODE,
-    )?;
-    // An MSP folder holds one key; the one before belongs to the certificate that was just replaced.
-    for entry in read_dir(&keystore)? {
-        if entry.file_name() != Some(format!("{id}_sk").as_ref()) {
-            std::fs::remove_file(&entry).map_err(|source| Error::File { path: entry, source })?;
-        }
-    }
-    Ok(())
+    let key_file = key_file_in(&keystore).unwrap_or_else(|| {
+        keystore.join(format!("{}_sk", hex::encode(Sha256::digest(certificate_pem))))
+    });
+    identity::replace(&certificate_file, &key_file, certificate_pem, key_pem)?;
+    // Other programs expect one key in the keystore.
+    identity::remove_keys(&keystore, |path| path != key_file)
 }
 
-/// The certificate and key of an MSP folder.
+/// The name under which a keystore has its key.
+fn key_file_in(keystore: &Path) -> Option<PathBuf> {
+    let files = carecord_files::list(keystore).ok()?;
+    let usual = files.iter().find(|path| path.ends_with(KEY_FILE));
+    usual.or_else(|| files.iter().find(|path| !is_staged_key(path))).cloned()
+}
+
+/// The certificate of an MSP directory and its key. After an interrupted renewal there are several keys, and one matches.
 pub fn read_msp(folder: &Path) -> Result<Credential, Error> {
-    let only = |name: &str| {
-        let folder = folder.join(name);
-        read_dir(&folder)?.into_iter().next().ok_or_else(|| Error::File {
-            path: folder,
-            source: std::io::ErrorKind::NotFound.into(),
+    let read = |path: &Path| std::fs::read_to_string(path).map_err(file_error(path));
+    let certificate_pem = read(&files_in(&folder.join("signcerts"))?[0])?;
+    let keys = files_in(&folder.join("keystore"))?;
+    let matches = |path: &&PathBuf| {
+        read(path).map(Zeroizing::new).is_ok_and(|key| {
+            SigningIdentity::from_pem("", certificate_pem.as_bytes(), key.as_bytes()).is_ok()
         })
     };
-    let read = |path: std::path::PathBuf| {
-        std::fs::read_to_string(&path).map_err(|source| Error::File { path, source })
+    let key_file = match keys.as_slice() {
+        [only] => only,
+        several => several.iter().find(matches).unwrap_or(&keys[0]),
     };
-    Ok(Credential {
-        certificate_pem: read(only("signcerts")?)?,
-        key_pem: Zeroizing::new(read(only("keystore")?)?),
-    })
+    Ok(Credential { key_pem: Zeroizing::new(read(key_file)?), certificate_pem })
 }
 
-fn read_dir(folder: &Path) -> Result<Vec<std::path::PathBuf>, Error> {
-    let failed = |source| Error::File { path: folder.to_owned(), source };
-    let entries = std::fs::read_dir(folder).map_err(failed)?;
-    entries.map(|entry| entry.map(|entry| entry.path()).map_err(failed)).collect()
+/// The entries of a directory, which must have at least one.
+fn files_in(directory: &Path) -> Result<Vec<PathBuf>, Error> {
+    let files = carecord_files::list(directory).map_err(file_error(directory))?;
+    if files.is_empty() {
+        return Err(file_error(directory)(std::io::ErrorKind::NotFound.into()));
+    }
+    Ok(files)
 }

@@ -52,10 +52,6 @@ impl OrganisationFolder {
                 }
                 None => write_file(&keys.next, next.key_pem(), KEY_MODE),
             }?;
-            for path in keys.next.ancestors().take(2) {
-                let synced = std::fs::File::open(path).and_then(|file| file.sync_all());
-                synced.map_err(|source| Error::File { path: path.to_owned(), source })?;
-            }
             Ok(next.certificate_pem().to_owned())
         };
         let (organisation, [signing, tls]) = (self.load_sealed(passphrase)?, self.root_keys());

@@ -4,7 +4,7 @@ use parking_lot::MutexGuard;
 use rocksdb::WriteBatch;
 use sha2::{Digest, Sha256};
 
-use super::{Identity, Issued, LogEntry, Store, StoreError, json, keys, log, synced};
+use super::{Identity, Issued, LogEntry, Store, StoreError, json, keys, log};
 
 /// The right to change: from reading what a decision rests on until its rows are written there is no other.
 pub struct Writer<'a> {
@@ -83,7 +83,7 @@ impl Writer<'_> {
         let number = self.store.number(keys::CRL_NUMBER)? + 1;
         let mut batch = WriteBatch::default();
         batch.put(keys::CRL_NUMBER, number.to_be_bytes());
-        self.store.db.write_opt(batch, &synced())?;
+        self.store.db.write_synced(batch)?;
         Ok(number)
     }
 
@@ -94,7 +94,7 @@ impl Writer<'_> {
         decoy.tried_at = now;
         let mut batch = WriteBatch::default();
         batch.put(keys::decoy(self.store.slot(id)), json(&decoy));
-        self.store.db.write_opt(batch, &synced())?;
+        self.store.db.write_synced(batch)?;
         Ok(())
     }
 }

@@ -190,10 +190,10 @@ fn add_user(
         role: role(&enrolled.credential.certificate_pem),
         admin: is_admin(&enrolled.credential.certificate_pem),
         key_kind: key.name().to_owned(),
-        certificate_file: absolute(&msp.join("signcerts").join("cert.pem"))?,
-        key_file: key_file(msp)?,
-        tls_certificate_file: tls_folder.join("signcerts").join("cert.pem"),
-        tls_key_file: key_file(&tls_folder)?,
+        certificate_file: only_file(&msp.join("signcerts"))?,
+        key_file: only_file(&msp.join("keystore"))?,
+        tls_certificate_file: only_file(&tls_folder.join("signcerts"))?,
+        tls_key_file: only_file(&tls_folder.join("keystore"))?,
         tls_ca_file: organisation.tls_ca_file,
     });
     dir.write(&file)
@@ -203,12 +203,10 @@ fn absolute(path: &Path) -> Outcome<PathBuf> {
     std::path::absolute(path).map_err(|error| Failure::file(path, &error))
 }
 
-fn key_file(msp: &Path) -> Outcome<PathBuf> {
-    let folder = msp.join("keystore");
-    let failed = |error: std::io::Error| Failure::file(&folder, &error);
-    let entry = std::fs::read_dir(&folder).map_err(failed)?.next();
-    let entry = entry.ok_or_else(|| failed(std::io::ErrorKind::NotFound.into()))?;
-    absolute(&entry.map_err(failed)?.path())
+fn only_file(directory: &Path) -> Outcome<PathBuf> {
+    let failed = |error: std::io::Error| Failure::file(directory, &error);
+    let files = carecord_files::list(directory).map_err(failed)?;
+    absolute(files.first().ok_or_else(|| failed(std::io::ErrorKind::NotFound.into()))?)
 }
 
 /// Whether an MSP takes the certificate's holder for an administrator.

@@ -30,7 +30,8 @@ struct Progress {
 
 impl Journal {
     pub(super) fn open(directory: &Path) -> Outcome<Self> {
-        std::fs::create_dir_all(directory).map_err(|error| Failure::file(directory, &error))?;
+        carecord_files::create_directory(directory)
+            .map_err(|error| Failure::file(directory, &error))?;
         let path = directory.join("progress.json");
         let lock = alone(&path)?;
         let progress = match path.exists() {

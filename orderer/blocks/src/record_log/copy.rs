@@ -34,7 +34,7 @@ pub fn is_log(folder: &Path) -> bool {
 ///
 /// Nothing of a log is ever overwritten, so its synced bytes are the same whenever they are read.
 pub fn copy(from: &Path, to: &Path, label: Option<[u8; 4]>) -> Result<Copied, Error> {
-    fs::create_dir_all(to).map_err(io(to))?;
+    carecord_files::create_directory(to).map_err(io(to))?;
     let (end, copied) = each_segment(from, |reading, copied| {
         let target = to.join(format::segment_name(reading.base));
         let mut out = File::create_new(&target).map_err(io(&target))?;
@@ -42,8 +42,10 @@ pub fn copy(from: &Path, to: &Path, label: Option<[u8; 4]>) -> Result<Copied, Er
         reading.records((label, Check::Everything, 0), &mut write, copied)?;
         out.sync_all().map_err(io(&target))
     })?;
-    write(&to.join(MARK_NAME), &mark_file(end))?;
-    File::open(to).and_then(|folder| folder.sync_all()).map_err(io(to))?;
+    // This also syncs the directory, and so the names of the segments.
+    let mark = to.join(MARK_NAME);
+    carecord_files::write(&mark, &mark_file(end), carecord_files::PUBLIC_MODE)
+        .map_err(io(&mark))?;
     Ok(copied)
 }
 
@@ -211,14 +213,6 @@ fn carrier_of(head: &RecordHead, body: &[u8]) -> Option<u64> {
         Mode::Dependent(carrier) if head.plain_len > 0 => Some(carrier),
         _ => None,
     }
-}
-
-fn write(path: &Path, bytes: &[u8]) -> Result<(), Error> {
-    let written = File::create_new(path).and_then(|mut file| {
-        file.write_all(bytes)?;
-        file.sync_all()
-    });
-    written.map_err(io(path))
 }
 
 pub(super) fn io(path: &Path) -> impl FnOnce(std::io::Error) -> Error + use<> {

@@ -55,8 +55,13 @@ pub(super) fn open(
         stopped,
     };
     log.restart_compression()?;
-    if unproven > 0 {
+    if unproven > 0 || synced.is_none() {
         log.write_mark()?;
+    }
+    if synced.is_none() {
+        // Without a mark on disk, a hole in the first unsynced records would be refused as damage.
+        let marked = log.mark.sync();
+        log.stop_on_error(MARK_NAME, marked)?;
     }
     Ok(log)
 }

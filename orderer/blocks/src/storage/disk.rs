@@ -113,18 +113,7 @@ impl StoredFile for DiskFile {
 
 /// Makes a directory and those above it where they are missing, each name durable in its parent.
 pub fn create_folder(path: &Path) -> io::Result<()> {
-    if path.is_dir() {
-        return Ok(());
-    }
-    let parent = match path.parent() {
-        Some(parent) if !parent.as_os_str().is_empty() => parent,
-        _ => Path::new("."),
-    };
-    create_folder(parent)?;
-    match fs::create_dir(path) {
-        Err(error) if error.kind() != io::ErrorKind::AlreadyExists => Err(named(path, &error)),
-        _ => File::open(parent)?.sync_all(),
-    }
+    carecord_files::create_directory(path).map_err(|error| named(path, &error))
 }
 
 fn named(path: &Path, error: &io::Error) -> io::Error {

@@ -1,9 +1,9 @@
 //! Where archived segments are: in a directory or in S3.
 
 use std::fmt;
-use std::fs::{self, File, OpenOptions};
-use std::io::{self, BufWriter, Write};
-use std::os::unix::fs::{FileExt, OpenOptionsExt};
+use std::fs::File;
+use std::io::{self, Write};
+use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
 use super::{StoredFile, create_folder};
@@ -101,12 +101,7 @@ pub(crate) fn replace_file(
     path: &Path,
     fill: impl FnOnce(&mut dyn Write) -> io::Result<()>,
 ) -> io::Result<()> {
-    let draft = path.with_extension("part");
-    let file =
-        OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&draft)?;
-    let mut out = BufWriter::new(&file);
-    let written = fill(&mut out).and_then(|()| out.flush()).and_then(|()| file.sync_all());
-    written.inspect_err(|_| drop(fs::remove_file(&draft)))?;
-    fs::rename(&draft, path)?;
-    File::open(path.parent().unwrap_or(path))?.sync_all()
+    let mut draft = carecord_files::Draft::create(path, carecord_files::SECRET_MODE)?;
+    fill(&mut draft)?;
+    draft.commit()
 }

@@ -158,6 +158,34 @@ fn with_heads_checked_a_rotten_body_of_a_closed_segment_is_found_when_it_is_read
 }
 
 #[test]
+fn unsynced_records_that_lost_any_of_their_pages_are_cut() {
+    const PAGE_BYTES: usize = 128;
+    for synced in [0, 3] {
+        let storage = written(synced, LONG);
+        // The mark may be as old as its last sync.
+        storage.crash(|_| 0);
+        let start = storage.content(FIRST).len();
+        let mark = storage.content("synced");
+        fill(&mut open(&storage, LONG).unwrap(), synced..synced + 6);
+        let bytes = storage.content(FIRST);
+        let pages = start / PAGE_BYTES..bytes.len().div_ceil(PAGE_BYTES);
+        for (lost, filler) in (1..1_usize << pages.len()).flat_map(|lost| [(lost, 0), (lost, 7)]) {
+            let mut torn = bytes.clone();
+            for (_, page) in pages.clone().enumerate().filter(|(bit, _)| lost >> bit & 1 == 1) {
+                let end = bytes.len().min((page + 1) * PAGE_BYTES);
+                torn[start.max(page * PAGE_BYTES)..end].fill(filler);
+            }
+            let after = Simulated::new();
+            after.set_content(FIRST, torn);
+            after.set_content("synced", mark.clone());
+            let found = records(&open(&after, LONG).unwrap());
+            assert!((synced..synced + 6).contains(&(found.len() as u64)), "pages {lost:b}");
+            assert!((0..).zip(&found).all(|(i, record)| record.bytes == body(i)));
+        }
+    }
+}
+
+#[test]
 fn a_flipped_byte_of_the_mark_loses_nothing() {
     let storage = written(12, OPTIONS);
     let mark = storage.content("synced");

@@ -30,7 +30,7 @@ pub(crate) fn export(
     history: &ConfigHistory,
     dir: &Path,
 ) -> Result<Snapshot, Error> {
-    std::fs::create_dir_all(dir).map_err(SnapshotError::file(dir))?;
+    carecord_files::create_directory(dir).map_err(SnapshotError::file(dir))?;
     let mut files = BTreeMap::new();
     files.extend(namespaces(reader, dir, PUBLIC, public(reader)?)?);
     files.extend(namespaces(reader, dir, HASHES, hashed(reader)?)?);

@@ -187,9 +187,6 @@ pub(super) fn sync_folder(path: &Path) -> Result<(), SnapshotError> {
 
 /// Writes a small file durably.
 pub(super) fn write(path: &Path, bytes: &[u8]) -> Result<(), SnapshotError> {
-    let written = File::create_new(path).and_then(|mut file| {
-        file.write_all(bytes)?;
-        file.sync_all()
-    });
-    written.map_err(SnapshotError::file(path))
+    carecord_files::write(path, bytes, carecord_files::PUBLIC_MODE)
+        .map_err(SnapshotError::file(path))
 }

@@ -29,7 +29,7 @@ pub fn install(from: &Path, ledger: &Path) -> Result<Snapshot, SnapshotError> {
         std::fs::remove_dir_all(&draft).map_err(SnapshotError::file(&draft))?;
     }
     let folder = draft.join(FOLDER);
-    std::fs::create_dir_all(&folder).map_err(SnapshotError::file(&folder))?;
+    carecord_files::create_directory(&folder).map_err(SnapshotError::file(&folder))?;
     let metadata = [SIGNABLE.to_owned(), ADDITIONAL.to_owned()];
     for name in snapshot.files.keys().chain(&metadata) {
         copy(&from.join(name), &folder.join(name))?;

@@ -10,7 +10,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
-use carecord_database::Access;
+use carecord_database::{Access, Database};
 use rocksdb::{
     BlockBasedIndexType, BlockBasedOptions, BlockBasedTablePinningTier, BottommostLevelCompaction,
     Cache, ColumnFamilyDescriptor, CompactOptions, DBCompressionType, DBWithThreadMode,
@@ -28,9 +28,6 @@ const FORMAT: &str = "carecord-state-1";
 /// How often a rewrite looks whether older views are closed, and the pause between: a simulation lasts less.
 const VIEW_TRIES: usize = 100;
 const VIEW_PAUSE: Duration = Duration::from_millis(20);
-/// A manifest names the first and the last key of every file that was while it was written, so each change of files
-/// begins a new one. It has a line for each file and is small.
-const MANIFEST: &str = "max_manifest_file_size=1;max_manifest_space_amp_pct=0";
 
 /// What a memtable takes at a time.
 const ARENA_BLOCK_BYTES: usize = 256 << 10;
@@ -73,7 +70,7 @@ impl Default for RocksOptions {
 
 /// State in a RocksDB folder.
 pub struct RocksEngine {
-    db: Db,
+    db: Database,
     durable: bool,
 }
 
@@ -86,7 +83,7 @@ impl RocksEngine {
         });
         let db = carecord_database::open(
             path,
-            database_options(options)?,
+            database_options(options),
             columns.into(),
             Access::ReadWrite,
         )?;
@@ -101,7 +98,7 @@ impl RocksEngine {
         let columns = Column::ALL.map(|column| {
             ColumnFamilyDescriptor::new(column.name(), column_options(column, options, &cache))
         });
-        let mut database = database_options(options)?;
+        let mut database = database_options(options);
         database.create_if_missing(false);
         database.create_missing_column_families(false);
         let db = carecord_database::open(path, database, columns.into(), Access::ReadOnly)?;
@@ -133,9 +130,11 @@ impl RocksEngine {
                 None => rows.delete_cf(handle, key),
             }
         }
+        if self.durable {
+            return Ok(if synced { self.db.write_synced(rows) } else { self.db.write(rows) }?);
+        }
         let mut options = WriteOptions::default();
-        options.disable_wal(!self.durable);
-        options.set_sync(synced);
+        options.disable_wal(true);
         Ok(self.db.write_opt(rows, &options)?)
     }
 
@@ -164,7 +163,7 @@ fn shared_cache(bytes: usize) -> Cache {
     caches.entry(bytes).or_insert_with(|| Cache::new_lru_cache(bytes)).clone()
 }
 
-fn database_options(options: &RocksOptions) -> Result<Options, EngineError> {
+fn database_options(options: &RocksOptions) -> Options {
     let mut db = Options::default();
     db.create_if_missing(true);
     db.create_missing_column_families(true);
@@ -175,7 +174,7 @@ fn database_options(options: &RocksOptions) -> Result<Options, EngineError> {
     db.set_keep_log_file_num(2);
     db.set_max_log_file_size(1 << 20);
     db.set_stats_dump_period_sec(0);
-    Ok(Options::get_options_from_string(&mut db, MANIFEST)?)
+    db
 }
 
 fn column_options(column: Column, options: &RocksOptions, cache: &Cache) -> Options {

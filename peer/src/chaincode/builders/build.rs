@@ -171,7 +171,7 @@ fn publish(draft: &Path, target: &Path, scratch: &Path) -> io::Result<()> {
         fs::rename(target, scratch.join("replaced"))?;
     }
     target.parent().map_or(Ok(()), create_private)?;
-    fs::rename(draft, target)
+    carecord_files::rename(draft, target)
 }
 
 async fn blocking<T: Send + 'static>(

@@ -2,8 +2,6 @@
 
 use std::{
     collections::BTreeMap,
-    fs::File,
-    io::Write,
     path::{Path, PathBuf},
     sync::Arc,
 };
@@ -19,7 +17,7 @@ use crate::Error;
 /// Packages that one peer keeps.
 const MAX_PACKAGES: usize = 1_000;
 const SUFFIX: &str = ".tar.gz";
-/// Behind the name of a file that is not whole.
+/// How earlier releases named a package while they wrote it.
 const DRAFT: &str = ".new";
 
 /// The packages of one peer.
@@ -76,7 +74,7 @@ impl Packages {
         let mut installed = BTreeMap::new();
         for entry in std::fs::read_dir(&folder).map_err(failed)? {
             let path = entry.map_err(failed)?.path();
-            if path.to_string_lossy().ends_with(DRAFT) {
+            if carecord_files::is_draft(&path) || path.to_string_lossy().ends_with(DRAFT) {
                 std::fs::remove_file(&path).map_err(failed)?;
             } else if let Some(package) = read(&path, &own).map_err(failed)? {
                 installed.insert(package.id.clone(), Arc::new(package));
@@ -113,7 +111,7 @@ impl Packages {
                 "could not save cc install package: this peer keeps {MAX_PACKAGES} packages at most"
             ));
         }
-        self.write(&id, package).map_err(|error| {
+        carecord_files::write(&self.path(&id), package, carecord_files::PUBLIC_MODE).map_err(|error| {
             let path = self.path(&id).display().to_string();
             format!("could not save cc install package: error writing chaincode install package to {path}: {error}")
         })?;
@@ -130,7 +128,7 @@ impl Packages {
         }
         self.installed.write().remove(&package.id);
         tracing::info!(package = package.id, "chaincode package uninstalled");
-        File::open(&self.folder)?.sync_all()
+        carecord_files::sync_directory(&self.folder)
     }
 
     /// The package of this id.
@@ -160,16 +158,6 @@ impl Packages {
     /// Only for ids whose label was checked: it becomes part of a path.
     fn path(&self, id: &str) -> PathBuf {
         self.folder.join(format!("{}{SUFFIX}", file_stem(id)))
-    }
-
-    fn write(&self, id: &str, package: &[u8]) -> std::io::Result<()> {
-        let path = self.path(id);
-        let draft = PathBuf::from(format!("{}{DRAFT}", path.display()));
-        let mut file = File::create(&draft)?;
-        file.write_all(package)?;
-        file.sync_all()?;
-        std::fs::rename(&draft, &path)?;
-        File::open(&self.folder)?.sync_all()
     }
 }
 

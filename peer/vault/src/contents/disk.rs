@@ -52,7 +52,7 @@ impl Disk {
         if incoming.exists() {
             fs::remove_dir_all(&incoming).map_err(Error::disk(&incoming))?;
         }
-        fs::create_dir_all(&incoming).map_err(Error::disk(&incoming))?;
+        carecord_files::create_directory(&incoming).map_err(Error::disk(&incoming))?;
         sync_folder(root)?;
         let root = Root { path: root.to_owned(), inode: inode(root)?, making: Mutex::default() };
         Ok(Self { root: Arc::new(root) })

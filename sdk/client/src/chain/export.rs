@@ -2,8 +2,9 @@
 
 use std::fs::File;
 use std::io::{BufWriter, Write};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
+use carecord_files::{Draft, PUBLIC_MODE};
 use carecord_proto::block;
 use carecord_proto::common::Block;
 use carecord_proto::protos::TxValidationCode;
@@ -42,33 +43,38 @@ pub async fn export(
     out: &Path,
 ) -> Outcome<Export> {
     let failed = |error: &std::io::Error| Failure::file(out, error);
+    if is_stream(out) {
+        let mut stream = BufWriter::new(File::create(out).map_err(|error| failed(&error))?);
+        let export = write_chain(session, node, channel, (out, &mut stream)).await?;
+        return stream.flush().map(|()| export).map_err(|error| failed(&error));
+    }
+    let mut draft = Draft::create(out, PUBLIC_MODE).map_err(|error| failed(&error))?;
+    let export = write_chain(session, node, channel, (out, &mut draft)).await?;
+    draft.commit().map(|()| export).map_err(|error| failed(&error))
+}
+
+async fn write_chain(
+    session: &Session,
+    node: &NodeEntry,
+    channel: &str,
+    (out, file): (&Path, &mut impl Write),
+) -> Outcome<Export> {
     let height = super::height(session, node, channel).await?;
-    let draft = draft_of(out);
-    let file = File::create(draft.as_deref().unwrap_or(out)).map_err(|error| failed(&error))?;
-    let mut file = BufWriter::new(file);
     let mut export =
         Export { schema: "carecord.export/v1", blocks: 0, transactions: 0, valid: 0, bytes: 0 };
     fetch::stream(session, node, channel, Range::Between(0, height - 1), |block| {
         let bytes = block.encode_length_delimited_to_vec();
-        file.write_all(&bytes).map_err(|error| failed(&error))?;
+        file.write_all(&bytes).map_err(|error| Failure::file(out, &error))?;
         export.count(&block, bytes.len());
         Ok(())
     })
     .await?;
-    file.into_inner()
-        .map_err(|error| failed(error.error()))?
-        .sync_all()
-        .map_err(|error| failed(&error))?;
-    if let Some(draft) = draft {
-        std::fs::rename(&draft, out).map_err(|error| failed(&error))?;
-    }
     Ok(export)
 }
 
-/// Where a file grows before it gets its name; a device or a pipe is written to as it is, never replaced.
-fn draft_of(out: &Path) -> Option<PathBuf> {
-    let is_special = out.metadata().is_ok_and(|found| !found.is_file());
-    (!is_special).then(|| out.with_extension("part"))
+/// A device or a pipe is written to as it is, and never replaced.
+fn is_stream(out: &Path) -> bool {
+    out.metadata().is_ok_and(|found| !found.is_file())
 }
 
 /// Reads a file that [`export`] wrote.
@@ -105,8 +111,8 @@ mod tests {
 
     #[test]
     fn a_device_is_written_to_and_not_replaced() {
-        assert_eq!(draft_of(Path::new("/dev/null")), None);
-        assert_eq!(draft_of(Path::new("/tmp/no/chain.bin")), Some("/tmp/no/chain.part".into()));
+        assert!(is_stream(Path::new("/dev/null")));
+        assert!(!is_stream(Path::new("/tmp/no/chain.bin")));
     }
 
     #[test]

@@ -29,7 +29,7 @@ impl<T> Journal<T> {
     ) -> Outcome<Self> {
         let failed = |error: std::io::Error| Failure::file(name, &error);
         let directory = name.parent().unwrap_or(name);
-        std::fs::create_dir_all(directory).map_err(failed)?;
+        carecord_files::create_directory(directory).map_err(failed)?;
         let _alone = alone(name)?;
         for entry in std::fs::read_dir(directory).map_err(failed)? {
             let path = entry.map_err(failed)?.path();

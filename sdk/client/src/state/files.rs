@@ -2,20 +2,17 @@
 
 use std::fs::File;
 use std::io::{self, Read, Write};
-use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
+use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
+
+use carecord_files::{PUBLIC_MODE, SECRET_MODE, directory_of};
 
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
 /// The largest file that a command reads, unless its kind has a limit of its own.
 pub const INPUT_BYTES_MAX: u64 = 128 << 20;
-/// What a umask takes from is left to it.
-const PUBLIC_MODE: u32 = 0o666;
-const SECRET_MODE: u32 = 0o600;
 const OTHER_USERS: u32 = 0o077;
-/// What a file is called while it is written; nobody calls their own so.
-const DRAFT: &str = "carecord-draft";
 /// What lies here is written to, never replaced: `--out /dev/stdout`.
 const STREAMS: [&str; 2] = ["/dev", "/dev/fd"];
 
@@ -31,46 +28,28 @@ pub fn replace_secret(path: &Path, bytes: &[u8]) -> Outcome<()> {
 
 fn replace(path: &Path, bytes: &[u8], mode: u32) -> Outcome<()> {
     let failed = |error: std::io::Error| Failure::file(path, &error);
-    if STREAMS.iter().any(|folder| folder_of(path) == Path::new(folder)) {
+    if STREAMS.iter().any(|folder| directory_of(path) == Path::new(folder)) {
         let stream = File::options().append(true).open(path);
         return stream.and_then(|mut stream| stream.write_all(bytes)).map_err(failed);
     }
-    std::fs::create_dir_all(folder_of(path)).map_err(failed)?;
-    let draft = path.with_added_extension(DRAFT);
-    // Of somebody who was killed.
-    let _ = std::fs::remove_file(&draft);
-    let mut options = File::options();
-    let mut file = options.write(true).create_new(true).mode(mode).open(&draft).map_err(failed)?;
-    let written = file.write_all(bytes).and_then(|()| file.sync_all());
-    if let Err(error) = written.and_then(|()| std::fs::rename(&draft, path)) {
-        let _ = std::fs::remove_file(&draft);
-        return Err(failed(error));
-    }
-    File::open(folder_of(path)).and_then(|folder| folder.sync_all()).map_err(failed)
+    carecord_files::write(path, bytes, mode).map_err(failed)
 }
 
 /// Removes a file. It is not an error if there is none.
 pub fn remove_if_present(path: &Path) -> Outcome<()> {
-    match std::fs::remove_file(path) {
-        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(()),
-        removed => removed.map_err(|error| Failure::file(path, &error)),
-    }
+    carecord_files::remove(path).map_err(|error| Failure::file(path, &error))
 }
 
 /// Keeps other commands that change files beside `path` waiting until the answer is dropped.
 pub fn alone(path: &Path) -> Outcome<File> {
-    let folder = folder_of(path);
+    let folder = directory_of(path);
     let locked = File::open(folder).and_then(|file| file.lock().map(|()| file));
     locked.map_err(|error| Failure::file(folder, &error))
 }
 
-fn folder_of(path: &Path) -> &Path {
-    path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or_else(|| Path::new("."))
-}
-
 /// Creates a directory if it is missing, and closes it to other users. A volume that another user owns keeps its mode.
 pub fn private_dir(path: &Path) -> Outcome<()> {
-    std::fs::create_dir_all(path).map_err(|error| Failure::file(path, &error))?;
+    carecord_files::create_directory(path).map_err(|error| Failure::file(path, &error))?;
     let mode = path.metadata().map_err(|error| Failure::file(path, &error))?.permissions().mode();
     if mode & OTHER_USERS == 0 {
         return Ok(());

@@ -1,7 +1,6 @@
 //! What a side must not forget, in a file that is replaced whole and synced before anything is sent.
 
-use std::fs::{File, rename};
-use std::io::{ErrorKind, Write};
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use carecord_health::channels::{Channel, ChannelId, Close, SignedState, State};
@@ -187,22 +186,13 @@ impl Memory {
 
 /// Puts bytes in a file's place: the old ones or the new ones are there, also after a power loss.
 pub(super) fn replace(path: &Path, bytes: &[u8]) -> Result<(), Error> {
-    let write = || -> std::io::Result<()> {
-        let folder = path.parent().unwrap_or_else(|| Path::new("."));
-        std::fs::create_dir_all(folder)?;
-        let draft = path.with_extension("new");
-        let mut file = File::create(&draft)?;
-        file.write_all(bytes)?;
-        file.sync_all()?;
-        rename(&draft, path)?;
-        File::open(folder)?.sync_all()
-    };
-    write().map_err(|error| Error::Memory { path: path.to_owned(), cause: error.to_string() })
+    carecord_files::write(path, bytes, carecord_files::PUBLIC_MODE)
+        .map_err(|error| Error::Memory { path: path.to_owned(), cause: error.to_string() })
 }
 
 /// Makes durable what a process put in place that was killed before it saw to that: from here on it is relied on.
 pub(super) fn settle(folder: &Path) -> std::io::Result<()> {
-    File::open(folder)?.sync_all()
+    carecord_files::sync_directory(folder)
 }
 
 /// The file of a channel in a folder of a watchtower.

@@ -60,7 +60,7 @@ impl Watchtower {
     /// A watch that goes on with what lies in `folder`.
     pub fn open(person: Person, folder: PathBuf) -> Result<Self, Error> {
         let failed = |path: &PathBuf, cause: String| Error::Memory { path: path.clone(), cause };
-        std::fs::create_dir_all(&folder)
+        carecord_files::create_directory(&folder)
             .and_then(|()| memory::settle(&folder))
             .map_err(|e| failed(&folder, e.to_string()))?;
         let mut watched = BTreeMap::new();

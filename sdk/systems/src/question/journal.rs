@@ -35,7 +35,7 @@ impl Journal {
     /// The tally of an earlier attempt, or else `counted`, which is then on disk.
     pub(super) fn first(&self, question: &Id, counted: &Tally) -> Outcome<Tally> {
         let failed = |error| Failure::file(&self.folder, &error).hint("choose another --journal");
-        std::fs::create_dir_all(&self.folder).map_err(failed)?;
+        carecord_files::create_directory(&self.folder).map_err(failed)?;
         let lock = File::create(self.folder.join("lock")).map_err(failed)?;
         lock.lock().map_err(failed)?;
         let file = self.folder.join(format!("{question}.json"));

@@ -111,7 +111,7 @@ impl Journal {
     ) -> Outcome<Self> {
         let failed = |error| Failure::file(folder, &error);
         let taken = |cause: &str| Failure::new(Code::SyncTaken, cause).at(folder.display());
-        std::fs::create_dir_all(folder).map_err(failed)?;
+        carecord_files::create_directory(folder).map_err(failed)?;
         let alone = File::create(folder.join("lock")).map_err(failed)?;
         alone.try_lock().map_err(|_| taken("another synchronisation with this name is running"))?;
         let new = Head {

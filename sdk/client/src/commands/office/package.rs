@@ -138,7 +138,8 @@ impl Package {
             self.add_checksum(name)?;
         }
         self.sign(me)?;
-        std::fs::rename(&self.draft, &self.target)
+        carecord_files::sync_tree(&self.draft)
+            .and_then(|()| carecord_files::rename(&self.draft, &self.target))
             .map_err(|it| Failure::file(&self.target, &it))?;
         Ok((files, missing))
     }

@@ -55,6 +55,7 @@ impl Sheet {
     pub(super) fn write(&self, path: &Path) -> Outcome<()> {
         File::create_new(path)
             .and_then(|mut file| file.write_all(&self.bytes()).and_then(|()| file.sync_all()))
+            .and_then(|()| carecord_files::sync_directory(carecord_files::directory_of(path)))
             .map_err(|error| Failure::file(path, &error))
     }
 
