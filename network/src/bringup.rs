@@ -42,7 +42,7 @@ pub use deploy::deploy;
 pub(crate) use files::{save, user_entry};
 pub(crate) use genesis::settings as genesis_settings;
 pub use health::get as http_get;
-pub(crate) use health::{degraded, healthy, responds, service_healthy};
+pub(crate) use health::{degraded, healthy, live, service_healthy};
 pub use init::init;
 pub(crate) use init::{init_demo, refuse_old_folder};
 pub use newcomer::{add_nodes, add_organisation};

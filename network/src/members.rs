@@ -53,10 +53,14 @@ pub async fn heights<'a>(
 ) -> Vec<(&'a NodeEntry, u64)> {
     let heights = nodes(session, channel).into_iter().map(async |node| {
         probe(session, node).await.ok()?;
-        let height = tokio::time::timeout(READ, chain::height(session, node, &channel.name)).await;
-        Some((node, height.ok()?.ok()?))
+        Some((node, height(session, node, &channel.name).await?))
     });
     join_all(heights).await.into_iter().flatten().collect()
+}
+
+/// `None` if `node` does not serve `channel`, or does not answer in time.
+pub(crate) async fn height(session: &Session, node: &NodeEntry, channel: &str) -> Option<u64> {
+    tokio::time::timeout(READ, chain::height(session, node, channel)).await.ok()?.ok()
 }
 
 /// Whether `node` answers that it does not serve `channel`. A node that is only slow does not lack it.
@@ -108,7 +112,7 @@ async fn missing_orderers(session: &Session, channel: &ChannelEntry) -> Vec<Stri
 }
 
 /// What `node` tells of itself, or in a few words why it does not.
-async fn probe(session: &Session, node: &NodeEntry) -> Result<Introduction, String> {
+pub(crate) async fn probe(session: &Session, node: &NodeEntry) -> Result<Introduction, String> {
     let reader = session.file().reader(&node.organisation);
     let connection =
         reader.and_then(|user| session.connect(node, user)).map_err(|it| it.cause().to_owned())?;

@@ -16,6 +16,7 @@ mod files;
 mod guard;
 mod hsm_probe;
 mod listener;
+pub(crate) mod liveness;
 mod log_repair;
 mod lost;
 mod moves;

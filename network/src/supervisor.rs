@@ -3,6 +3,9 @@
 use std::os::linux::net::SocketAddrExt;
 use std::os::unix::net::{SocketAddr, UnixDatagram};
 use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use carecord_monitoring::HealthCheck;
 
 use crate::codes::Code;
 use crate::error::Failure;
@@ -11,6 +14,10 @@ use crate::state::replace_file;
 
 /// The variable by which systemd tells a service where to report.
 pub(crate) const NOTIFY_SOCKET: &str = "NOTIFY_SOCKET";
+/// The variable by which systemd tells a service how long it may go without a sign of life.
+const WATCHDOG_USEC: &str = "WATCHDOG_USEC";
+/// How many signs of life are sent in that time.
+const PINGS_PER_TIMEOUT: u32 = 4;
 /// The variable that operators set under any other supervisor.
 pub(crate) const SUPERVISED: &str = "CARECORD_SUPERVISED";
 /// A command sets this for a node that it starts.
@@ -54,18 +61,35 @@ pub(crate) fn record(pid_file: &Path) {
 /// Tells systemd that this process is ready.
 pub(crate) fn notify_ready() {
     if let Ok(socket) = std::env::var(NOTIFY_SOCKET)
-        && let Err(error) = send_ready(&socket)
+        && let Err(error) = send(&socket, "READY=1")
     {
         tracing::warn!(%error, "systemd was not told that the process is ready");
     }
 }
 
-fn send_ready(socket: &str) -> std::io::Result<usize> {
+/// Pings systemd's watchdog while `is_live` passes, until the future is dropped. A runtime that hangs sends no ping either.
+pub(crate) async fn feed_watchdog(is_live: HealthCheck) {
+    let Ok(socket) = std::env::var(NOTIFY_SOCKET) else { return };
+    let microseconds = std::env::var(WATCHDOG_USEC).ok().and_then(|text| text.parse().ok());
+    let Some(timeout) = microseconds.filter(|count| *count > 0).map(Duration::from_micros) else {
+        return;
+    };
+    loop {
+        if is_live().is_ok()
+            && let Err(error) = send(&socket, "WATCHDOG=1")
+        {
+            tracing::warn!(%error, "systemd's watchdog was not told that the process is live");
+        }
+        tokio::time::sleep(timeout / PINGS_PER_TIMEOUT).await;
+    }
+}
+
+fn send(socket: &str, message: &str) -> std::io::Result<usize> {
     let address = match socket.strip_prefix('@') {
         Some(name) => SocketAddr::from_abstract_name(name),
         None => SocketAddr::from_pathname(socket),
     };
-    UnixDatagram::unbound()?.send_to_addr(b"READY=1", &address?)
+    UnixDatagram::unbound()?.send_to_addr(message.as_bytes(), &address?)
 }
 
 /// Whether the process of `pid_file` is running, and would be restarted if a command stopped it.

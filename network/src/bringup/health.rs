@@ -5,10 +5,12 @@ use std::net::{SocketAddr, TcpStream, ToSocketAddrs};
 use std::time::Duration;
 
 use carecord_comm::{HttpsClient, TlsIdentity};
+use serde::Deserialize;
 
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::members::socket_failure;
+use crate::node::liveness;
 use crate::session::unusable;
 use crate::state::{NodeEntry, OperationsTls, read_credential};
 
@@ -39,9 +41,12 @@ pub(crate) fn degraded(reason: &str) -> Option<Failure> {
     ))
 }
 
-/// Whether the node answers its health check at all.
-pub(crate) fn responds(node: &NodeEntry) -> Result<(), String> {
-    ask(node, HEALTH, None).map(drop).map_err(|error| socket_failure(&error))
+/// Whether the node answers its health check, and does not say that it is stuck. It may be unhealthy in other ways.
+pub(crate) fn live(node: &NodeEntry) -> Result<(), String> {
+    let (_, body) = ask(node, HEALTH, None).map_err(|error| socket_failure(&error))?;
+    let stuck =
+        failed_checks(&body).into_iter().find(|check| check.component == liveness::COMPONENT);
+    stuck.map_or(Ok(()), |check| Err(check.reason))
 }
 
 /// Whether the portal or synchronisation with this operations address is healthy; if not, why.
@@ -108,10 +113,23 @@ fn client(tls: &OperationsTls, shows: Option<&OperationsTls>) -> Outcome<HttpsCl
     HttpsClient::new(&roots, identity).map_err(|error| unusable(&tls.ca_file, error))
 }
 
-/// The reasons of the checks that failed, out of the body of `/healthz`.
+#[derive(Deserialize)]
+struct Health {
+    failed_checks: Vec<FailedCheck>,
+}
+
+#[derive(Deserialize)]
+struct FailedCheck {
+    component: String,
+    reason: String,
+}
+
+/// The checks that failed, out of the body of `/healthz`.
+fn failed_checks(body: &str) -> Vec<FailedCheck> {
+    serde_json::from_str(body).map_or_else(|_| Vec::new(), |health: Health| health.failed_checks)
+}
+
 fn reason(body: &str) -> Option<String> {
-    let body: serde_json::Value = serde_json::from_str(body).ok()?;
-    let checks = body["failed_checks"].as_array()?;
-    let reasons: Vec<&str> = checks.iter().filter_map(|check| check["reason"].as_str()).collect();
+    let reasons = Vec::from_iter(failed_checks(body).into_iter().map(|check| check.reason));
     (!reasons.is_empty()).then(|| reasons.join("; "))
 }

@@ -11,11 +11,12 @@ use tokio::net::TcpListener;
 
 use super::config::{NodeConfig, OperationsTlsConfig};
 use super::listener::ListenerTls;
+use super::liveness::{self, Liveness};
 use super::revoked_clients::{Revocations, refuse_revoked};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::metrics_token;
 use crate::version::revision;
+use crate::{metrics_token, supervisor};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 /// The compiler, as `build.rs` has asked it.
@@ -25,6 +26,7 @@ const RUSTC: &str = env!("CARECORD_RUSTC");
 pub(super) struct Observed {
     pub(super) registry: Registry,
     pub(super) certificates: CertificateMetrics,
+    pub(super) liveness: Liveness,
     logspec: LogSpec,
     token_file: Option<PathBuf>,
 }
@@ -50,7 +52,7 @@ impl Observed {
             .map_err(|error| Failure::new(Code::NodeConfig, error).at(&config.name))?;
         let certificates = CertificateMetrics::new(&registry);
         let token_file = metrics_token::of_node(config_file, &config.msp_id);
-        Ok(Self { registry, certificates, logspec, token_file })
+        Ok(Self { registry, certificates, liveness: Liveness::default(), logspec, token_file })
     }
 
     /// Serves with the node's certificate on the configured address while the process lives; without an address nothing is
@@ -63,13 +65,19 @@ impl Observed {
         health: HealthCheck,
         revocations: Revocations,
     ) -> Outcome<Option<ListenerTls>> {
+        let hsm = super::hsm_probe::start(config, &self.registry);
+        let live = self.liveness.check(vec![health.clone(), hsm.clone()]);
+        tokio::spawn(supervisor::feed_watchdog(live.clone()));
         let Some(address) = &config.operations_address else { return Ok(None) };
         let listener = TcpListener::bind(address).await.map_err(|error| listen(address, &error))?;
-        let hsm = super::hsm_probe::start(config, &self.registry);
         let operations = Operations {
             registry: self.registry.clone(),
             logspec: self.logspec.clone(),
-            health: vec![(component.to_owned(), health), ("hsm".to_owned(), hsm)],
+            health: vec![
+                (component.to_owned(), health),
+                ("hsm".to_owned(), hsm),
+                (liveness::COMPONENT.to_owned(), live),
+            ],
             version: Version { commit: revision().to_owned(), version: VERSION.to_owned() },
         };
         // A certificate is asked for; what needs one is refused without.

@@ -18,6 +18,7 @@ use super::background::host_of;
 use super::config::NodeConfig;
 use super::files::unusable;
 use super::listener::ListenerTls;
+use super::liveness::progress::{self, Position, Positions};
 use super::operations::{Observed, listen};
 use super::reload::Renewable;
 use super::revoked_clients::{Revocations, on_channels, refuse_revoked};
@@ -60,9 +61,16 @@ pub(super) async fn run(config: &NodeConfig, path: &Path, observed: &Observed) -
     let joined = orderer.statuses();
     let channels = move || joined.bundles();
     let node = (&shown as &dyn Renewable, &shown.listeners, beside.as_slice());
+    let heights = orderer.statuses();
+    let positions = async || {
+        let channels = heights.channels().into_iter();
+        let position = |height| Position { height, is_current: None };
+        Positions::from_iter(channels.map(|channel| (channel.name, position(channel.height))))
+    };
     let ended = tokio::select! {
         ended = watch::until_end(config, node, &channels, &observed.certificates) => ended,
         never = orderer.prefer_leaders(is_home_of) => match never {},
+        never = progress::watch(path, &observed.liveness, positions) => match never {},
         error = orderer.failed() => Err(failed(config, &error)),
     };
     orderer.stop().await;

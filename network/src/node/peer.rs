@@ -11,10 +11,12 @@ use carecord_msp::{Msp, Signer};
 use carecord_peer::{BuilderSource, Peer, PeerConfig, PeerTls};
 use carecord_proto::block;
 use futures::FutureExt;
+use futures::future::join_all;
 
 use super::application::Health;
 use super::config::NodeConfig;
 use super::hsm_probe::Gate;
+use super::liveness::progress::{self, Position, Positions};
 use super::operations::Observed;
 use super::reload::Renewable;
 use super::{vault, watch};
@@ -70,10 +72,22 @@ pub(super) async fn run(
     let ended = tokio::select! {
         ended = watch::until_end(config, node, &channels, &observed.certificates) => ended,
         never = catch_up.peer(&peer, &vault).then(|()| std::future::pending()) => never,
+        never = progress::watch(path, &observed.liveness, async || positions(&peer).await) => match never {},
         reason = peer.failed() => Err(stopped(&config.name, &std::io::Error::other(reason))),
     };
     handle.stop(GRACE).await;
     ended
+}
+
+/// A channel on which the orderers refuse this peer is left out, because they would after a restart too.
+async fn positions(peer: &Peer) -> Positions {
+    let mut channels = peer.channels();
+    channels.retain(|channel| !channel.is_shut_out());
+    let asking = channels.iter().map(async |channel| {
+        let is_current = Some(peer.has_newest_block(channel).await);
+        (channel.id().to_owned(), Position { height: channel.ledger().height(), is_current })
+    });
+    join_all(asking).await.into_iter().collect()
 }
 
 impl Renewable for Peer {

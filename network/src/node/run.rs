@@ -64,6 +64,7 @@ pub fn run_with(
     super::data::prepare(&config, path)?;
     let observed = Observed::new(&config, path)?;
     super::started::begin(&config, path);
+    super::liveness::disk::watch(&config.data_dir);
     let config = if kind == Kind::Orderer { lost::forget(config)? } else { config };
     carecord_comm::Introduction::tell_version(crate::version::text());
     let runtime = runtime(config.threads)
@@ -90,7 +91,7 @@ pub fn run_with(
 }
 
 /// Returns only if the program cannot be run.
-fn start_again() -> Failure {
+pub(super) fn start_again() -> Failure {
     let arguments = Vec::from_iter(std::env::args_os());
     let mut command = Command::new(
         std::env::current_exe()
@@ -99,7 +100,7 @@ fn start_again() -> Failure {
             .unwrap_or_else(|| "/proc/self/exe".into()),
     );
     let error = command.args(arguments.iter().skip(1)).exec();
-    Failure::new(Code::NodeStopped, format!("cannot restart to repair a block log: {error}"))
+    Failure::new(Code::NodeStopped, format!("cannot restart: {error}"))
 }
 
 /// One thread is the cheapest on few cores; what takes long runs on threads of its own in any case.

@@ -16,7 +16,7 @@ pub(in crate::cli) struct Health {
     folder: Folder,
     /// Node to check.
     node: String,
-    /// Succeed if the node responds at all, even with a halted channel. Use this for liveness probes.
+    /// Fail only if a restart could help: the node does not respond, or is stuck while the others are fine. Use this for liveness probes.
     #[arg(long)]
     live: bool,
 }
@@ -26,7 +26,7 @@ impl Health {
         let file = NetworkDir::new(&self.folder.dir)?.read()?;
         let node = file.own_node(&self.node)?;
         let (checked, state) = match self.live {
-            true => (bringup::responds(node), "live"),
+            true => (bringup::live(node), "live"),
             false => (bringup::healthy(node), "healthy"),
         };
         checked.map_err(|reason| {

@@ -64,7 +64,7 @@ async fn attach(context: &Context, trial: &Trial) -> Outcome<Vec<(String, Trace)
             .ok_or_else(|| Failure::new(Code::Short, "it does not run").at(&node.name))?;
         let out = context.work.join(format!("strace-{}", node.name));
         let child = tokio::process::Command::new("strace")
-            .args(["-f", "-q", "-e", "trace=fsync,fdatasync", "-e", "signal=none", "-o"])
+            .args(["-f", "-q", "-y", "-e", "trace=fsync,fdatasync", "-e", "signal=none", "-o"])
             .arg(&out)
             .args(["-p", &process.pid().to_string()])
             .stdin(std::process::Stdio::null())
@@ -90,6 +90,8 @@ impl Trace {
         let text = carecord::state::read_text(&self.out)?;
         // A call that another thread's call interrupts fills two lines; the second says "resumed".
         let begun = |line: &&str| line.contains("sync(") && !line.contains("resumed");
-        Ok(text.lines().filter(begun).count() as u64)
+        // The node's probe of its disk syncs a file without a name.
+        let is_of_data = |line: &&str| !line.contains("(deleted)");
+        Ok(text.lines().filter(begun).filter(is_of_data).count() as u64)
     }
 }
