@@ -1,13 +1,17 @@
 //! One verdict on health, for `network status`, the metrics, the portal's operator page and the check before a restart.
 //!
 //! ```text
-//! probe: who serves each channel ──► availability: is that enough, and by how much? ──┐
-//! the own nodes' metrics: short records, damage ──────────────────────────────────────┼──► Verdict
-//! the host directory: backups ────────────────────────────────────────────────────────┘
+//! probe: who serves each channel ───────────┬─► availability: does it work, and by what margin? ─┐
+//! results: do transactions commit here? ────┘                                                    │
+//! the own nodes' metrics: short records, damage ─────────────────────────────────────────────────┼─► Verdict
+//! the host directory: backups ───────────────────────────────────────────────────────────────────┘
 //! ```
 
 mod availability;
+mod clock;
 mod probe;
+mod results;
+mod schedule;
 pub(crate) mod watch;
 
 use carecord_proto::carecord::vault::Shortage;
@@ -22,7 +26,8 @@ use crate::output::table;
 use crate::session::Session;
 use crate::state::{NetworkDir, NetworkFile, NodeEntry};
 use crate::{bringup, catch_up};
-use availability::Availability;
+use availability::{Availability, Channel};
+pub(crate) use probe::is_abandoned;
 
 /// The state of a network directory's records.
 #[derive(Serialize)]
@@ -47,12 +52,13 @@ impl Verdict {
         let own = own_organisation(file);
         let mut channels = probe::channels(session).await;
         channels.retain(|it| it.is_used_by(own));
+        let metrics = Vec::from_iter(file.nodes.iter().map(|it| (it, metrics_of(it))));
+        note_failed_probes(&mut channels, &metrics);
         // Several holders can count the same record, so each channel contributes its highest count.
         let elsewhere = |count: fn(&Shortage) -> u64| {
             let highest = channels.iter().filter_map(|it| it.shortages.iter().map(count).max());
             highest.fold(0, u64::saturating_add)
         };
-        let metrics = Vec::from_iter(file.nodes.iter().map(|it| (it, metrics_of(it))));
         let short = metrics.iter().filter(|(node, _)| node.role == "peer").map(|(_, text)| {
             let is_counted = gauge(text, "carecord_vault_unchecked_channels")? == 0;
             is_counted.then_some(
@@ -182,6 +188,19 @@ pub(crate) fn finish_restore(dir: &NetworkDir, file: &NetworkFile) -> Outcome<()
         return Err(Failure::new(Code::Waiting, cause));
     }
     unfinished::clear(dir)
+}
+
+/// Only a peer sees its own results, so it reports them in its metrics.
+fn note_failed_probes(channels: &mut [Channel], metrics: &[(&NodeEntry, String)]) {
+    for channel in channels {
+        for step in results::STEPS {
+            let name = &channel.name;
+            let series = format!("carecord_probe_failed{{channel=\"{name}\",step=\"{step}\"}}");
+            for (peer, _) in metrics.iter().filter(|(_, text)| gauge(text, &series) == Some(1)) {
+                channel.note_failed_probe(&peer.name, step);
+            }
+        }
+    }
 }
 
 /// A single directory speaks for all its organisations.

@@ -4,6 +4,7 @@ use std::sync::{
     Arc,
     atomic::{AtomicBool, Ordering},
 };
+use std::time::Instant;
 
 use carecord_channel::Bundle;
 use carecord_ledger::{Error as LedgerError, Ledger};
@@ -11,7 +12,7 @@ use carecord_proto::{
     block::envelopes,
     common::{Block, Envelope},
     envelope,
-    protos::ChaincodeEvent,
+    protos::{ChaincodeEvent, TxValidationCode},
     transaction,
     wellformed::open_envelope,
 };
@@ -25,6 +26,7 @@ use crate::{
     freshness::Freshness,
     privdata::{Keeper, Notes},
     readiness::Readiness,
+    results::Results,
     snapshot::Snapshots,
 };
 
@@ -37,6 +39,7 @@ pub struct Channel {
     is_shut_out: AtomicBool,
     freshness: Freshness,
     readiness: Readiness,
+    results: Mutex<Results>,
     snapshots: Snapshots,
     notes: Notes,
     keeper: Keeper,
@@ -59,6 +62,7 @@ impl Channel {
             is_shut_out: AtomicBool::default(),
             freshness: Freshness::default(),
             readiness: Readiness::default(),
+            results: Mutex::default(),
             snapshots,
             notes,
             keeper: Keeper::default(),
@@ -119,6 +123,21 @@ impl Channel {
     pub fn has_member(&self, msp_id: &str, own_msp_id: &str) -> bool {
         let is_listed = self.bundle().application().is_some_and(|it| it.group_of(msp_id).is_some());
         is_listed && !(msp_id == own_msp_id && self.is_shut_out())
+    }
+
+    /// What became of the transactions that this peer's gateway has handled lately.
+    pub fn results(&self) -> Results {
+        *self.results.lock()
+    }
+
+    /// Notes that the gateway has submitted a transaction, or could not get it endorsed.
+    pub(crate) fn note_attempt(&self) {
+        self.results.lock().note_attempt(Instant::now());
+    }
+
+    /// Notes the commit of a transaction that the gateway has submitted.
+    pub(crate) fn note_commit(&self, code: TxValidationCode) {
+        self.results.lock().note_commit(code, Instant::now());
     }
 
     pub(crate) fn freshness(&self) -> &Freshness {

@@ -154,6 +154,7 @@ fn count(peer: &Peer, channel: &Channel, committed: &Committed, bytes: usize, st
         let labels = [channel.id(), kind, &chaincode, tx.code.as_str_name()];
         metrics.transaction_count.with_label_values(&labels).inc();
         if let Some(took) = channel.events().take_submitted(&tx.tx_id) {
+            channel.note_commit(tx.code);
             let end_to_end = &peer.config().metrics.gateway.end_to_end;
             end_to_end.with_label_values(&label).observe(took.as_secs_f64());
         }

@@ -1,6 +1,6 @@
 //! The parts of a host's health verdict that are not the vault's.
 
-use prometheus::{IntGauge, IntGaugeVec};
+use prometheus::{GaugeVec, IntCounterVec, IntGauge, IntGaugeVec};
 
 use super::Registry;
 
@@ -14,6 +14,12 @@ pub struct AvailabilityMetrics {
     pub survives_failure: IntGaugeVec,
     /// {channel}
     pub holders_down: IntGaugeVec,
+    /// {channel}
+    pub probes: IntCounterVec,
+    /// {channel, step}
+    pub probe_failed: IntGaugeVec,
+    /// Has no labels. It is a vector so that it has no value until another host has answered.
+    pub clock_offset: GaugeVec,
 }
 
 /// A host's backups.
@@ -61,6 +67,21 @@ impl AvailabilityMetrics {
             holders_down: gauge(
                 "carecord_records_holders_down",
                 "Organisations of the channel that have no serving vault.",
+            ),
+            probes: registry.counter_vec(
+                "carecord_probe_transactions_total",
+                "Probe transactions that this peer has submitted, because no real one showed that the channel works.",
+                &["channel"],
+            ),
+            probe_failed: registry.int_gauge_vec(
+                "carecord_probe_failed",
+                "Whether the last probe transaction failed at this step, and nothing has committed since.",
+                &["channel", "step"],
+            ),
+            clock_offset: registry.gauge_vec(
+                "carecord_clock_offset_seconds",
+                "How far this host's clock is ahead of the median of the members' clocks.",
+                &[],
             ),
         }
     }

@@ -60,7 +60,7 @@ pub(super) async fn run(
     let handle = peer.serve(routes).await.map_err(|error| failed(config, &error))?;
     crate::homes::watch::start(path, &peer, &vault);
     super::vault_key::guard(path, &config.data_dir, Arc::clone(&peer), vault.clone());
-    crate::verdict::watch::start(path, &config.msp_id, &observed.registry);
+    crate::verdict::watch::start(path, config, &peer, &observed.registry);
     crate::further_host::relist_if_restored(path, catch_up);
     let (watched, progress) = (Arc::clone(&peer), catch_up.clone());
     let health = Arc::new(move || watched.health().and_then(|()| progress.health()));

@@ -1,4 +1,7 @@
-//! Whether the nodes that serve a channel are enough to store and open its records. This file does no I/O.
+//! Whether a channel's records can be stored and opened. This file does no I/O.
+//!
+//! A transaction that fails says no, whatever the nodes say. One that commits does not say yes for every record, because each has
+//! its own key-share holders. So enough nodes must be serving too.
 
 use std::collections::BTreeSet;
 
@@ -19,6 +22,8 @@ pub(super) struct Node {
     pub(super) serves: bool,
     /// Why writes cannot rely on a peer that serves.
     pub(super) write_obstacle: Option<String>,
+    /// The step at which a peer's probe transaction has failed.
+    pub(super) failed_probe: Option<&'static str>,
 }
 
 /// A channel with records, as it was found.
@@ -56,6 +61,22 @@ impl Channel {
     /// A witness has no records of its own on a home channel.
     pub(super) fn is_used_by(&self, own: Option<&str>) -> bool {
         own.zip(self.hospital.as_deref()).is_none_or(|(own, hospital)| own == hospital)
+    }
+
+    /// How many peers judge this channel for their users.
+    pub(super) fn users_peers(&self) -> u32 {
+        let judges = |node: &&Node| !node.is_orderer && self.is_used_by(Some(&node.organisation));
+        u32::try_from(self.nodes.iter().filter(judges).count()).unwrap_or(u32::MAX)
+    }
+
+    pub(super) fn is_served_by(&self, name: &str) -> bool {
+        self.nodes.iter().any(|node| node.name == name && node.serves)
+    }
+
+    pub(super) fn note_failed_probe(&mut self, peer: &str, step: &'static str) {
+        for node in self.nodes.iter_mut().filter(|node| node.name == peer) {
+            node.failed_probe = Some(step);
+        }
     }
 
     /// The verdict for the users of `own`, who need one of its peers. Without `own`, for whoever has a peer.
@@ -113,8 +134,24 @@ impl Channel {
             // On a main channel, any two organisations hold two of some record's three shares.
             Some(format!("the key shares at {} are needed", Vec::from_iter(down).join(" and ")))
         } else {
-            None
+            self.failed_probes(own)
         }
+    }
+
+    /// Names a peer at which transactions fail, if its users have no other to fail over to.
+    fn failed_probes(&self, own: Option<&str>) -> Option<String> {
+        let peers = || self.nodes.iter().filter(|node| node.serves && !node.is_orderer);
+        for peer in peers().filter(|peer| own.is_none_or(|own| own == peer.organisation)) {
+            let Some(step) = peer.failed_probe else { continue };
+            let mut siblings = peers().filter(|other| other.organisation == peer.organisation);
+            if siblings.all(|sibling| sibling.failed_probe.is_some()) {
+                let name = &peer.name;
+                return Some(format!(
+                    "transactions fail at {name}, in the step `{step}`. Its log has the cause"
+                ));
+            }
+        }
+        None
     }
 
     /// The organisations that have a serving peer, or those that have none.
@@ -130,7 +167,8 @@ impl Channel {
 mod tests {
     use super::*;
 
-    /// Each word is a machine: its organisation's letter, and `p` and `o` for a peer and an orderer. `-` marks it as down.
+    /// Each word is a machine: its organisation's letter, and `p` and `o` for a peer and an orderer. `-` marks it as down,
+    /// `!` as full, and `?` as one whose probe has failed.
     fn nodes(machines: &str) -> Vec<Node> {
         let of_machine = |(at, word): (usize, &str)| {
             let node = |role| Node {
@@ -140,6 +178,7 @@ mod tests {
                 is_orderer: role == 'o',
                 serves: !word.ends_with('-'),
                 write_obstacle: (role == 'p' && word.ends_with('!')).then(|| "full".to_owned()),
+                failed_probe: (role == 'p' && word.ends_with('?')).then_some("order"),
             };
             Vec::from_iter(word.chars().filter(char::is_ascii_lowercase).map(node))
         };
@@ -164,6 +203,10 @@ mod tests {
             ("Apo Bpo Cpo!", None, (true, false)),
             ("Apo Bpo! Cpo!", None, (false, false)),
             ("Apo! Bpo Cpo", None, (false, false)),
+            ("Apo? Bpo Cpo", None, (false, false)),
+            ("Apo? Bpo Cpo Ap", None, (true, true)),
+            ("Apo? Bpo Cpo Ap-", None, (false, false)),
+            ("Apo Bpo? Cpo", None, (true, true)),
             ("Apo Bpo Cpo", Some("Ao Bo Co"), (true, true)),
             ("Apo Bpo Cpo", Some("Ao Bo"), (true, false)),
             ("Apo Bpo Cpo", Some("Ao- Bo-"), (false, false)),

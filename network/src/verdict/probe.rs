@@ -7,7 +7,7 @@ use carecord_health::home;
 use carecord_proto::carecord::vault::CustodianResponse;
 use carecord_sdk::vault::{PeerAt, Vault};
 use futures::StreamExt;
-use futures::future::join;
+use futures::future::{join, join_all};
 
 use super::availability::{Channel, Node};
 use crate::members;
@@ -15,31 +15,31 @@ use crate::session::Session;
 use crate::state::{ChannelEntry, NetworkFile, NodeEntry};
 
 /// Channels that are probed at a time.
-const CHANNELS_AT_ONCE: usize = 16;
+pub(super) const CHANNELS_AT_ONCE: usize = 16;
 /// A peer that lacks more blocks than these endorses nothing that is current.
 const LAG_MAX: u64 = 100;
+/// A node that lacks a block must commit one in this time. Otherwise it is stuck, however few it lacks.
+const PROGRESS_TIMEOUT: Duration = Duration::from_secs(5);
+const PROGRESS_POLL: Duration = Duration::from_millis(100);
 const VAULT_TIMEOUT: Duration = Duration::from_secs(3);
 
 pub(super) async fn channels(session: &Session) -> Vec<Channel> {
     let file = session.file();
-    let entries = Vec::from_iter(file.channels.iter().filter(|it| has_records(file, it)));
+    let is_judged = |entry: &&ChannelEntry| has_records(file, entry) && !is_abandoned(file, entry);
+    let entries = Vec::from_iter(file.channels.iter().filter(is_judged));
     let heights = futures::stream::iter(&entries)
-        .map(|it| join(members::heights(session, it), members::voting(session, it)))
+        .map(|it| join(current_nodes(session, it), members::voting(session, it)))
         .buffered(CHANNELS_AT_ONCE);
     let (heights, vaults) =
         futures::join!(heights.collect::<Vec<_>>(), serving_vaults(session, &entries));
-    let found = entries.iter().zip(heights).map(|(entry, (heights, voting))| {
-        let highest = heights.iter().map(|it| it.1).max().unwrap_or(0);
-        let is_current = |node: &NodeEntry| {
-            heights.iter().any(|(it, height)| it.name == node.name && highest - height <= LAG_MAX)
-        };
+    let found = entries.iter().zip(heights).map(|(entry, (current, voting))| {
         let is_ready = |node: &NodeEntry| match node.role == "orderer" {
             true => voting.contains(&node),
             false => vaults.contains_key(node.name.as_str()),
         };
         let node = |it: &NodeEntry| Node {
             write_obstacle: vaults.get(it.name.as_str()).and_then(write_obstacle),
-            ..described(file, it, is_current(it) && is_ready(it))
+            ..described(file, it, current.contains(&it) && is_ready(it))
         };
         let shortage =
             |it: &NodeEntry| vaults.get(it.name.as_str())?.shortages.get(&entry.name).copied();
@@ -62,6 +62,37 @@ pub(super) async fn channels(session: &Session) -> Vec<Channel> {
     }
     found.retain(|it| it.nodes.iter().any(|node| !node.is_orderer));
     found
+}
+
+/// The nodes that have the channel's newest block, or are seen to be getting it.
+async fn current_nodes<'a>(session: &'a Session, channel: &'a ChannelEntry) -> Vec<&'a NodeEntry> {
+    let heights = members::heights(session, channel).await;
+    let highest = heights.iter().map(|(_, height)| *height).max().unwrap_or(0);
+    let judging = heights.into_iter().map(async |(node, height)| {
+        let advances = async {
+            while members::height(session, node, &channel.name).await <= Some(height) {
+                tokio::time::sleep(PROGRESS_POLL).await;
+            }
+        };
+        let is_current = match highest - height {
+            0 => true,
+            1..=LAG_MAX => tokio::time::timeout(PROGRESS_TIMEOUT, Box::pin(advances)).await.is_ok(),
+            _ => false,
+        };
+        is_current.then_some(node)
+    });
+    join_all(judging).await.into_iter().flatten().collect()
+}
+
+/// Whether it is a circle or a home channel of an organisation that has left the main channel. It will never work again.
+pub(crate) fn is_abandoned(file: &NetworkFile, channel: &ChannelEntry) -> bool {
+    let main = home::or_circle_parent(&channel.name).and_then(|main| file.channel(Some(main)).ok());
+    let Some(main) = main else { return false };
+    let has_left = |organisation: &String| !main.organisations.contains(organisation);
+    match hospital(file, channel) {
+        Some(hospital) => has_left(&hospital),
+        None => channel.organisations.iter().any(has_left),
+    }
 }
 
 /// The main channel says whether the health application is deployed.
@@ -94,6 +125,7 @@ fn described(file: &NetworkFile, node: &NodeEntry, serves: bool) -> Node {
         is_orderer,
         serves,
         write_obstacle: None,
+        failed_probe: None,
     }
 }
 

@@ -103,6 +103,12 @@ pub(super) async fn endorse(
     let begun = Instant::now();
     let collected = collecting.endorsements(&named).await;
     stages::tell(Stage::Endorse, opened.tx_id(), begun, collected.is_ok());
+    // The first endorsement fails when the contract refuses. Any other failure may be the network's.
+    if let (Err(status), Some(channel)) = (&collected, &collecting.channel)
+        && status.message() != FIRST_FAILED
+    {
+        channel.note_attempt();
+    }
     let (payload, endorsements) = collected?;
     let responses: Vec<_> =
         endorsements.into_iter().map(|endorsement| success(payload.clone(), endorsement)).collect();

@@ -56,6 +56,7 @@ pub(super) async fn submit(
         .map_or(give_up, |at| at.min(give_up));
     // Noted first: the block may be here before the orderer's answer.
     channel.events().note_submitted(&request.transaction_id);
+    channel.note_attempt();
     let ordered = order(peer, &channel, &prepared, give_up).await;
     stages::tell(Stage::Submit, &request.transaction_id, begun, ordered.is_ok());
     if ordered.is_err() {

@@ -128,13 +128,13 @@ impl Inner {
     }
 
     /// Fails if the vault could not store a record now. A synced write and a request to an object store cost more than a file on
-    /// the disk, so they are tried only after a failure.
+    /// the disk, so they are tried only after a failure, and the write also when there has been none for long.
     pub(crate) fn try_writing(&self) -> Result<(), Error> {
         let has_failed = self.suspects.has_store_failed.load(Ordering::Relaxed);
         if has_failed || self.contents.free_bytes()?.is_some() {
             self.contents.try_writing()?;
         }
-        if has_failed {
+        if has_failed || self.store.recent_writes() == crate::store::Writes::Idle {
             self.store.write(WriteBatch::default())?;
             self.suspects.has_store_failed.store(false, Ordering::Relaxed);
         }

@@ -26,8 +26,11 @@
 //! Every part has a fixed alphabet without `/`, so no key can reach into another's range. Rows are small; every write is
 //! synced before it is confirmed.
 
+mod pulse;
+
 use std::ops::ControlFlow;
 use std::path::Path;
+use std::time::Instant;
 
 use carecord_database::{Access, Database};
 use parking_lot::{Mutex, MutexGuard};
@@ -37,6 +40,8 @@ use crate::Error;
 use crate::claims::Usage;
 use crate::once::Remembered;
 use crate::replication::Journal;
+use pulse::Pulse;
+pub(crate) use pulse::Writes;
 
 /// Memory for writes not yet flushed; wraps are small and rare.
 const MEMTABLE_BYTES: usize = 1 << 20;
@@ -53,6 +58,7 @@ pub struct Store {
     /// One at a time: rewriting tables is the dearest thing that a request can cause.
     pub(crate) compactions: Mutex<()>,
     pub(crate) journal: Journal,
+    pulse: Mutex<Pulse>,
 }
 
 // === impl Store ===
@@ -73,6 +79,7 @@ impl Store {
             usage: Mutex::default(),
             compactions: Mutex::default(),
             journal: Journal::new()?,
+            pulse: Mutex::new(Pulse::new(Instant::now())),
         };
         store.resume_journal()?;
         *store.writes.lock() = Remembered::read(&store, now)?;
@@ -124,9 +131,17 @@ impl Store {
 
     pub(crate) fn write(&self, batch: WriteBatch) -> Result<(), Error> {
         let written = self.journal.keys_of(&batch);
-        self.db.write_synced(batch)?;
+        self.pulse.lock().begin(Instant::now());
+        let outcome = self.db.write_synced(batch);
+        self.pulse.lock().end(Instant::now());
+        outcome?;
         self.journal.append(written);
         Ok(())
+    }
+
+    /// What the recent synced writes show.
+    pub(crate) fn recent_writes(&self) -> Writes {
+        self.pulse.lock().writes(Instant::now())
     }
 }
 

@@ -18,7 +18,7 @@ use crate::output::{Output, table};
 use crate::services::{self, ServiceStatus};
 use crate::session::Session;
 use crate::supervisor;
-use crate::verdict::Verdict;
+use crate::verdict::{Verdict, is_abandoned};
 
 const HASH_SHOWN: usize = 12;
 /// In the place of a channel, for a peer whose organisation is not yet, or no longer, on any.
@@ -52,7 +52,8 @@ impl Status {
         let session = Session::open(&self.folder.dir)?;
         let (status, verdict) =
             (bringup::status(&session).await, Box::pin(Verdict::of(&session)).await);
-        let channels = session.file().channels.iter().filter(|_| session.file().is_host());
+        let file = session.file();
+        let channels = file.channels.iter().filter(|it| file.is_host() && !is_abandoned(file, it));
         let seen = channels.map(async |it| (it.name.as_str(), members::seen(&session, it).await));
         let members = BTreeMap::from_iter(join_all(seen).await);
         let own = status
