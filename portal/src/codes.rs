@@ -2,6 +2,7 @@
 //!
 //! Nothing of it is on a disk: after a restart people ask for a new code.
 
+pub(crate) mod delivery;
 mod phone;
 pub(crate) mod routes;
 pub(crate) mod settings;
@@ -14,6 +15,7 @@ use std::net::IpAddr;
 use aws_lc_rs::constant_time::verify_slices_are_equal;
 use sha2::{Digest, Sha256};
 
+use crate::expiry::is_in_force;
 use crate::refusal::{Answer, Refusal};
 
 const CODE_SECONDS: i64 = 5 * 60;
@@ -83,8 +85,9 @@ impl Codes {
 
     /// The reference for signing up, and whose number it is.
     pub(crate) fn verify(&mut self, asked: &str, code: &str, now: i64) -> Answer<(String, Number)> {
-        let sent = self.sent.get_mut(asked).filter(|it| now < it.until && it.tries < TRIES);
-        let sent = sent.ok_or(Refusal::Spent)?;
+        let sent = self.sent.get_mut(asked).filter(|sent| sent.tries < TRIES);
+        let sent =
+            sent.filter(|sent| is_in_force(sent.until, CODE_SECONDS, now)).ok_or(Refusal::Spent)?;
         sent.tries += 1;
         verify_slices_are_equal(&sent.hash, &salted(asked, code)).map_err(|_| Refusal::Spent)?;
         let (reference, number) = (reference(), sent.number.clone());
@@ -94,7 +97,10 @@ impl Codes {
     }
 
     pub(crate) fn spend(&mut self, reference: &str, now: i64) -> Answer<Number> {
-        let found = self.verified.remove(reference).filter(|(_, until)| now < *until);
+        let found = self
+            .verified
+            .remove(reference)
+            .filter(|(_, until)| is_in_force(*until, REFERENCE_SECONDS, now));
         found.map(|(number, _)| number).ok_or(Refusal::Spent)
     }
 
@@ -102,8 +108,8 @@ impl Codes {
     fn count(&mut self, number: &Number, from: IpAddr, now: i64) -> Answer<()> {
         if self.today.number != now / DAY_SECONDS {
             self.today = Day { number: now / DAY_SECONDS, ..Day::default() };
-            self.sent.retain(|_, sent| now < sent.until);
-            self.verified.retain(|_, (_, until)| now < *until);
+            self.sent.retain(|_, sent| is_in_force(sent.until, CODE_SECONDS, now));
+            self.verified.retain(|_, (_, until)| is_in_force(*until, REFERENCE_SECONDS, now));
         }
         let Day { all, to, from: addresses, .. } = &mut self.today;
         let is_over = *all >= self.a_day
@@ -176,5 +182,12 @@ mod tests {
         assert_eq!(sent(|at| (0, at as u8)), (5, true));
         assert_eq!(sent(|at| (at, 0)), (10, true));
         assert_eq!(sent(|at| (at, at as u8)), (80, true));
+    }
+
+    #[test]
+    fn a_code_that_was_sent_while_the_clock_was_ahead_does_not_last_until_then() {
+        let mut codes = Codes::new(80);
+        let (asked, code) = issue(&mut codes, 1, 1, 30 * DAY_SECONDS).unwrap();
+        assert_eq!(codes.verify(&asked, &code, 0), Err(Refusal::Spent));
     }
 }

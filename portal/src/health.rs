@@ -34,9 +34,12 @@ struct Health {
     last: Mutex<Option<(Instant, Verdict)>>,
 }
 
-/// Adds request metrics and `/healthz` to `routes`.
+/// Adds request metrics and `/healthz` to `routes`. Also returns the health check for monitoring.
+///
+/// Only that one covers text messages. The public `/healthz` is for load balancers, which must keep forwarding
+/// during the provider's outage: everything but sign-up works, and only a new message can show that it is over.
 pub(crate) fn observe(portal: Arc<Portal>, routes: Router, registry: &Registry) -> (Router, Probe) {
-    let health = Arc::new(Health { portal, last: Mutex::default() });
+    let health = Arc::new(Health { portal: Arc::clone(&portal), last: Mutex::default() });
     let probe: Probe = Arc::new(move || {
         // In a task, so that a caller who disconnects does not cancel the shared query.
         let verdict = tokio::spawn(Arc::clone(&health).check());
@@ -45,7 +48,20 @@ pub(crate) fn observe(portal: Arc<Portal>, routes: Router, registry: &Registry) 
     let routes = routes
         .layer(from_fn_with_state(PortalMetrics::new(registry), count))
         .route("/healthz", get(healthz).with_state(Arc::clone(&probe)));
-    (routes, probe)
+    let monitored: Probe = Arc::new(move || match portal.text_outage() {
+        Some(reason) => {
+            also_failing(probe(), format!("cannot send text messages: {reason}")).boxed()
+        }
+        None => probe(),
+    });
+    (routes, monitored)
+}
+
+async fn also_failing(verdict: impl Future<Output = Verdict>, reason: String) -> Verdict {
+    match verdict.await {
+        Ok(()) => Err(reason),
+        Err(first) => Err(format!("{first}; {reason}")),
+    }
 }
 
 impl Health {

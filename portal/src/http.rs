@@ -28,6 +28,19 @@ pub(crate) struct Post {
     pub(crate) body: String,
 }
 
+/// A response with any status.
+pub(crate) struct Response {
+    pub(crate) status: u16,
+    pub(crate) body: Vec<u8>,
+}
+
+impl Response {
+    /// `None` for a success.
+    pub(crate) fn failure(&self) -> Option<OutsideFailure> {
+        (!(200..300).contains(&self.status)).then(|| OutsideFailure::of_status(self.status))
+    }
+}
+
 impl Url {
     /// Reads one.
     pub fn parse(text: &str) -> io::Result<Self> {
@@ -42,8 +55,12 @@ impl Url {
     pub fn ask(&self, ca: Option<&Path>, json: Option<&str>) -> io::Result<Vec<u8>> {
         let kind = (header::CONTENT_TYPE, header::HeaderValue::from_static("application/json"));
         let headers = header::HeaderMap::from_iter([kind]);
-        self.send(ca, json.map(|json| Post { headers, body: json.to_owned() }))
-            .map_err(io::Error::other)
+        let post = json.map(|json| Post { headers, body: json.to_owned() });
+        let response = self.send(ca, post).map_err(io::Error::other)?;
+        match response.failure() {
+            Some(failure) => Err(io::Error::other(failure)),
+            None => Ok(response.body),
+        }
     }
 
     /// Whether it has a user or a password, which are sent as HTTP Basic authentication.
@@ -56,12 +73,12 @@ impl Url {
         self.0.scheme() == "https" || self.is_loopback()
     }
 
-    /// Like [`Self::ask`], with any headers and body.
+    /// Like [`Self::ask`], with any headers and body. A response with an error status is returned too.
     pub(crate) fn send(
         &self,
         ca: Option<&Path>,
         post: Option<Post>,
-    ) -> Result<Vec<u8>, OutsideFailure> {
+    ) -> Result<Response, OutsideFailure> {
         // The caller's thread may belong to a runtime, and such a thread cannot run a second one.
         let not_sent = |error: io::Error| Class::Temporary.because(error);
         std::thread::scope(|scope| {
@@ -80,28 +97,21 @@ impl Url {
         &self,
         ca: Option<&Path>,
         post: Option<Post>,
-    ) -> Result<Vec<u8>, OutsideFailure> {
+    ) -> Result<Response, OutsideFailure> {
         let client = self.client(ca, post.is_some()).map_err(|it| Class::Permanent.because(it))?;
         let url = self.0.clone();
         let request = match post {
             Some(Post { headers, body }) => client.post(url).headers(headers).body(body),
             None => client.get(url),
         };
-        let mut answer = request.send().await.map_err(unanswered)?;
-        if !answer.status().is_success() {
-            return Err(OutsideFailure::of_status(answer.status().as_u16()));
-        }
-        let mut body = Vec::new();
-        while let Some(chunk) = answer.chunk().await.map_err(unanswered)? {
-            if body.len() + chunk.len() > ANSWER_BYTES_MAX {
-                let limit = ANSWER_BYTES_MAX >> 20;
-                return Err(
-                    Class::Unknown.because(format!("its response is larger than {limit} MiB"))
-                );
-            }
-            body.extend_from_slice(&chunk);
-        }
-        Ok(body)
+        let answer = request.send().await.map_err(unanswered)?;
+        let status = answer.status();
+        let body = match read_body(answer).await {
+            // The status alone shows that the request failed.
+            Err(_) if !status.is_success() => Vec::new(),
+            read => read?,
+        };
+        Ok(Response { status: status.as_u16(), body })
     }
 
     fn client(&self, ca: Option<&Path>, is_post: bool) -> io::Result<Client> {
@@ -126,6 +136,18 @@ impl Url {
         let host = self.0.host_str().unwrap_or_default().trim_matches(['[', ']']);
         host == "localhost" || host.parse().is_ok_and(|it: IpAddr| it.to_canonical().is_loopback())
     }
+}
+
+async fn read_body(mut answer: reqwest::Response) -> Result<Vec<u8>, OutsideFailure> {
+    let mut body = Vec::new();
+    while let Some(chunk) = answer.chunk().await.map_err(unanswered)? {
+        if body.len() + chunk.len() > ANSWER_BYTES_MAX {
+            let limit = ANSWER_BYTES_MAX >> 20;
+            return Err(Class::Unknown.because(format!("its response is larger than {limit} MiB")));
+        }
+        body.extend_from_slice(&chunk);
+    }
+    Ok(body)
 }
 
 /// A one-time code must not reach another origin. After a 301, 302 or 303 a POST would arrive without its body.

@@ -18,6 +18,7 @@ mod config;
 mod confirmations;
 mod desk;
 mod devices;
+mod expiry;
 pub mod files;
 mod folder;
 pub mod handover;

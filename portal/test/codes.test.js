@@ -87,7 +87,7 @@ test("the manual's example sends Twilio's request, in the user's language", asyn
 test("a refused number is no outage, and a code that may have been sent works and is counted", async (t) => {
   const sms = await provider(t);
   await configure(`code_hook = "${sms.origin}"`);
-  sms.status = 400;
+  Object.assign(sms, { status: 400, body: '{"code": 21610}' });
   await assert.rejects(register("+447700900350"), { code: "CR-POR-001", message: /STOP/ });
   sms.status = 503;
   await assert.rejects(register("+447700900350"), { code: "CR-POR-007" });
@@ -97,6 +97,37 @@ test("a refused number is no outage, and a code that may have been sent works an
     await portal.verify(sent.registration_reference_id, JSON.parse(sms.requests.at(-1).body).code);
   }
   await assert.rejects(register("+447700900350"), { code: "CR-POR-004" });
+});
+
+test("a refused sender is an outage that monitoring sees until a message is sent, and the portal stays in service", async (t) => {
+  const sms = await provider(t);
+  const settings = `code_hook = "${sms.origin}"\n[sms]\ncountry = "GB"\nnumber_refusals = ["BAD_RECIPIENT"]`;
+  await configure(settings);
+  const [{ targets }] = JSON.parse(readFileSync(`${net.dir}/services/HospitalA/portal-HospitalA.json`));
+  const health = () =>
+    Promise.all([`http://${targets[0]}`, net.url].map(async (at) => (await fetch(`${at}/healthz`)).status));
+  await register("+447700900360");
+  for (const [phone, body] of [
+    ["+447700900360", '{"error": "BAD_RECIPIENT"}'],
+    ["+12025550123", '{"code": 21408}'],
+  ]) {
+    Object.assign(sms, { status: 400, body });
+    await assert.rejects(register(phone), { code: "CR-POR-001" });
+    assert.deepEqual(await health(), [200, 200]);
+  }
+  for (const body of ["", '{"code": 21408}', '{"code": 21606, "message": "cannot send to +447700900360"}']) {
+    sms.body = body;
+    await assert.rejects(register("+447700900360"), { code: "CR-POR-007" });
+    assert.deepEqual(await health(), [503, 200]);
+  }
+  const log = readFileSync(`${net.dir}/logs/portal-HospitalA.log`, "utf8");
+  assert.match(log, /status 400 and error code 21606/);
+  assert.doesNotMatch(log, /7700900360/);
+  await configure(settings);
+  assert.deepEqual(await health(), [503, 200]);
+  sms.status = 201;
+  await register("+447700900360");
+  assert.deepEqual(await health(), [200, 200]);
 });
 
 test("a nested JSON body and a header take secrets and texts with any characters", async (t) => {
@@ -147,6 +178,7 @@ test("bad settings are refused at the start, without quoting a secret", async (t
   const sms = `code_hook = "${origin}"\n[sms]\n`;
   for (const [lines, cause] of [
     [`${sms}country = "UK"`, /sms.country/],
+    [`${sms}number_refusals = [""]`, /empty text/],
     [`${sms}pasword = "sesame"`, /unknown field `pasword`/],
     [`${sms}password = "sesame`, /line \d+/],
     [`${sms}password = "sesame"`, /given together/],

@@ -88,12 +88,25 @@ test("only others' records notify, once an hour, and emergency access does not w
 test("a refused number is not tried again, also after a restart", async () => {
   const me = await subscriber();
   const schedule = () => JSON.parse(readFileSync(fileOf(me))).schedule;
-  sms.status = 400;
+  Object.assign(sms, { status: 400, body: '{"code": 21610}' });
   await addFor(me);
   await until(() => schedule().is_refused);
   sms.status = 201;
   await configure(SETTINGS);
   assert.deepEqual([schedule().pending, textsTo(me.phone, 400).length, notices(me).length], [null, 1, 0]);
+});
+
+test("an emergency's message outlasts a refused sender, an unconfirmed attempt and a restart", async () => {
+  const me = await subscriber();
+  Object.assign(sms, { status: 400, body: '{"code": 21606}' });
+  await doctor.consent.breakGlass(me.id, "unconscious");
+  await until(() => textsTo(me.phone, 400).length);
+  sms.status = 504;
+  await until(() => textsTo(me.phone, 504).length);
+  await configure(SETTINGS);
+  sms.status = 201;
+  await until(() => notices(me).length);
+  assert.deepEqual(await me.ask("notifications/status"), { available: true, phone: me.phone });
 });
 
 test("news from an outage gives one message, also if the provider fails or blocks are read again", async () => {

@@ -14,13 +14,13 @@ export async function listening(t, answer) {
   return `http://127.0.0.1:${server.address().port}`;
 }
 
-/** Records each request, and responds with `status`. */
+/** Records each request, and responds with `status` and `body`. */
 export async function provider(t) {
-  const it = { requests: [], status: 201 };
+  const it = { requests: [], status: 201, body: '{"status": "queued"}' };
   it.origin = await listening(t, async (request, response) => {
     const [{ method, url, headers }, { status }] = [request, it];
     it.requests.push({ method, url, headers, status, body: await text(request) });
-    response.writeHead(status).end('{"status": "queued"}');
+    response.writeHead(status).end(it.body);
   });
   return it;
 }

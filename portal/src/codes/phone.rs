@@ -28,6 +28,12 @@ pub(super) fn in_e164(typed: &str, country: Option<Country>) -> Option<String> {
     if abroad.is_some() { international(digits) } else { local(digits, country?) }
 }
 
+/// Whether an E.164 number has another calling code than `country`.
+pub(super) fn is_abroad(number: &str, country: Country) -> bool {
+    let plan = DATABASE.by_id(country.as_ref());
+    plan.is_some_and(|plan| !number.starts_with(&format!("+{}", plan.country_code())))
+}
+
 /// Address books add typographic dashes and invisible direction marks to a copied number.
 fn is_separator(it: char) -> bool {
     it.is_whitespace()

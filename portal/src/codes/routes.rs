@@ -8,6 +8,7 @@ use carecord_client::clock::now_unix_s;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
+use super::delivery::Delivery;
 use super::phone;
 use super::sms::{Message, Outbox};
 use crate::Portal;
@@ -18,6 +19,9 @@ use crate::visitor::Visitor;
 const NO_COUNTRY: Refusal = Refusal::Malformed("the country is not a two-letter ISO 3166 code");
 const NO_NUMBER: Refusal =
     Refusal::Malformed("this is not a phone number; try it with + and the country code");
+const NUMBER_REFUSED: Refusal = Refusal::Malformed(
+    "the text message provider refuses this number: it is wrong, or has opted out with STOP",
+);
 
 #[derive(Deserialize)]
 pub(crate) struct Register {
@@ -45,10 +49,17 @@ pub(crate) async fn register(
         let phone = phone::in_e164(&asked.phone, country).ok_or(NO_NUMBER)?;
         let number = portal.members.number(&phone);
         let (reference, code) = portal.codes.lock().issue(number, visitor.address, now_unix_s())?;
-        portal
-            .send_text(&phone, asked.language.as_deref(), Message::Code(&code))
-            .inspect_err(|_| portal.codes.lock().take_back(&reference))?;
-        Ok(Json(json!({"registration_reference_id": reference, "phone": phone})))
+        let delivery = portal.send_text(&phone, asked.language.as_deref(), Message::Code(&code));
+        let refusal = match delivery {
+            // A code that may have reached the phone must work, and counts against its number.
+            Delivery::Sent | Delivery::Unconfirmed(_) => {
+                return Ok(Json(json!({"registration_reference_id": reference, "phone": phone})));
+            }
+            Delivery::NumberRefused => NUMBER_REFUSED,
+            Delivery::Failed(_) => Refusal::Broken,
+        };
+        portal.codes.lock().take_back(&reference);
+        Err(refusal)
     };
     portal.at_work(work).await
 }

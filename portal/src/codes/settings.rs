@@ -29,6 +29,8 @@ pub(crate) struct Settings {
     /// By language.
     pub(super) texts: BTreeMap<String, Texts>,
     pub(super) notifications_a_day: Option<usize>,
+    /// Texts in an error response by which the provider says that the recipient's number is the cause.
+    pub(super) number_refusals: Vec<String>,
 }
 
 #[derive(Clone, Copy, Default, Deserialize)]
@@ -92,6 +94,9 @@ impl Settings {
     pub(crate) fn check(&self, hook: Option<&Url>) -> Result<(), String> {
         if self.country.as_deref().is_some_and(|it| phone::country(it).is_none()) {
             return Err("sms.country is not a two-letter ISO 3166 code, such as GB".to_owned());
+        }
+        if self.number_refusals.iter().any(|text| text.trim().is_empty()) {
+            return Err("sms.number_refusals has an empty text, which every error contains".into());
         }
         self.check_credentials(hook)?;
         self.check_body().map_err(|cause| format!("sms.body: {cause}"))?;

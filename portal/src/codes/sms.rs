@@ -11,17 +11,17 @@ use carecord_proto::outside::Class;
 use reqwest::header::{self, HeaderMap, HeaderName, HeaderValue};
 use serde_json::{Value, json};
 
+use super::delivery::{Delivery, Outage, Recipient};
+use super::phone;
 use super::settings::{Format, PLACEHOLDERS, Settings};
 use super::template::Values;
 use crate::http::{Post, Url, certificates};
-use crate::refusal::{Answer, Refusal};
 use crate::{Config, Portal};
 
 /// The latest messages of a portal that has no provider, the newest first.
 pub(crate) type Outbox = VecDeque<Value>;
-pub(crate) const NUMBER_REFUSED: Refusal = Refusal::Malformed(
-    "the text message provider refuses this number: it is wrong, or has opted out with STOP",
-);
+/// In the portal's directory, while the provider does not take messages.
+const OUTAGE_FILE: &str = "sms-outage";
 const OUTBOX_MAX: usize = 500;
 const NOTIFICATIONS_A_DAY: usize = 10_000;
 const DEFAULT_LANGUAGE: &str = "en";
@@ -32,11 +32,12 @@ pub(crate) enum Message<'a> {
     Notification,
 }
 
-/// The settings, with their secrets read.
+/// The settings, with their secrets read, and the state of the provider.
 pub(crate) struct Sms {
     settings: Settings,
     headers: HeaderMap,
     secrets: BTreeMap<String, String>,
+    outage: Outage,
 }
 
 impl Sms {
@@ -56,7 +57,8 @@ impl Sms {
         for (name, secret) in &settings.secrets {
             secrets.insert(name.clone(), secret.read(home)?);
         }
-        Ok(Self { headers: headers(&settings, home)?, secrets, settings })
+        let outage = Outage::open(home.join(OUTAGE_FILE));
+        Ok(Self { headers: headers(&settings, home)?, secrets, settings, outage })
     }
 
     /// The default for phone numbers in local format.
@@ -83,6 +85,14 @@ impl Sms {
         languages.into_iter().find_map(in_language).unwrap_or_default()
     }
 
+    fn recipient(&self, number: &str) -> Recipient<'_> {
+        let own_country = self.settings.country.as_deref().and_then(phone::country);
+        Recipient {
+            is_abroad: own_country.is_some_and(|country| phone::is_abroad(number, country)),
+            refusals: &self.settings.number_refusals,
+        }
+    }
+
     fn request(&self, values: [&str; PLACEHOLDERS.len()]) -> std::io::Result<Post> {
         let secrets = self.secrets.iter().map(|(name, it)| (name.as_str(), it.as_str()));
         let values = Values::from_iter(secrets.chain(PLACEHOLDERS.into_iter().zip(values)));
@@ -102,13 +112,18 @@ impl Portal {
         takes_text && self.sms().notifications_a_day() > 0
     }
 
-    /// Blocks until the provider has accepted the message. A message that it may have sent counts as sent.
+    /// Why text messages do not go out, from a failed one until the next that is sent.
+    pub(crate) fn text_outage(&self) -> Option<String> {
+        self.config.code_hook.as_ref().and_then(|_| self.sms().outage.reason())
+    }
+
+    /// Blocks until the provider has answered.
     pub(crate) fn send_text(
         &self,
         to: &str,
         language: Option<&str>,
         message: Message<'_>,
-    ) -> Answer<()> {
+    ) -> Delivery {
         let (language, text) = self.sms().text(language, message);
         let code = if let Message::Code(code) = message { Some(code) } else { None };
         let text = text.replace("{{code}}", code.unwrap_or_default());
@@ -116,22 +131,16 @@ impl Portal {
             let mut outbox = self.outbox.lock();
             outbox.push_front(json!({"to": to, "code": code, "text": text}));
             outbox.truncate(OUTBOX_MAX);
-            return Ok(());
+            return Delivery::Sent;
         };
         let values = [to, to.trim_start_matches('+'), &text, code.unwrap_or_default(), &language];
         let ca = self.config.code_hook_ca.as_deref();
         let sent = self.sms().request(values).and_then(|post| Ok((Url::parse(hook)?, post)));
         let sent = sent.map_err(|error| Class::Permanent.because(error));
-        let Err(error) = sent.and_then(|(url, post)| url.send(ca, Some(post))) else {
-            return Ok(());
-        };
-        tracing::warn!(%error, class = ?error.class, "the provider at code_hook did not confirm a text message");
-        match (error.class, error.status) {
-            (Class::Unknown, _) => Ok(()),
-            // Other permanent failures, such as a wrong password, are not about this number.
-            (_, Some(400 | 410 | 422)) => Err(NUMBER_REFUSED),
-            _ => Err(Refusal::Broken),
-        }
+        let answer = sent.and_then(|(url, post)| url.send(ca, Some(post)));
+        let delivery = Delivery::of(answer, &self.sms().recipient(to));
+        self.sms().outage.note(&delivery);
+        delivery
     }
 }
 

@@ -7,10 +7,12 @@ const GAP_SECONDS: i64 = 3_600;
 const EMERGENCY_GAP_SECONDS: i64 = 10 * 60;
 /// In any 24 hours. Emergency access has its own allowance of this size.
 const MESSAGES_A_DAY: usize = 4;
-/// The pause after a failed attempt starts here and grows fourfold, so that all attempts take about 20 hours.
+/// The pause after an attempt starts here and grows fourfold. News is never given up.
 const RETRY_SECONDS_MIN: i64 = 5;
-const RETRY_SECONDS_MAX: i64 = 6 * 3_600;
-const ATTEMPTS_MAX: u32 = 10;
+/// The longest pause after a message that may have been sent, so that the patient gets few duplicates.
+const RETRY_SECONDS_MAX: i64 = 3_600;
+/// The longest pause after a message that was certainly not sent.
+const UNSENT_RETRY_SECONDS_MAX: i64 = 60;
 
 /// The more urgent kind is the greater.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -41,30 +43,40 @@ impl Schedule {
 
     /// The news for which a message may be sent now.
     pub(super) fn due(&self, now: i64) -> Option<News> {
-        let news = self.pending.filter(|_| now >= self.retry_at)?;
+        // A pause that is longer than any that is set comes from a clock that was ahead.
+        let is_paused = (1..=RETRY_SECONDS_MAX).contains(&self.retry_at.saturating_sub(now));
+        let news = self.pending.filter(|_| !is_paused)?;
         let gap = if news == News::Emergency { EMERGENCY_GAP_SECONDS } else { GAP_SECONDS };
         let sent_within = |seconds: i64| {
-            self.sent.iter().filter(|it| it.1 == news && now - it.0 < seconds).count()
+            let recent = self.sent.iter().filter(|(at, _)| is_within(*at, seconds, now));
+            recent.filter(|(_, kind)| *kind == news).count()
         };
         (sent_within(gap) == 0 && sent_within(DAY_SECONDS) < MESSAGES_A_DAY).then_some(news)
     }
 
     pub(super) fn sent_in_a_day(&self, now: i64) -> usize {
-        self.sent.iter().filter(|it| now - it.0 < DAY_SECONDS).count()
+        self.sent.iter().filter(|(at, _)| is_within(*at, DAY_SECONDS, now)).count()
+    }
+
+    /// Those who were tried least often go first, so a message that always fails does not block the others.
+    pub(super) fn attempts(&self) -> u32 {
+        self.attempts
     }
 
     /// Stored before the provider is called, so that a crash leads to a retry, and a crash loop to no flood.
     pub(super) fn attempt(&mut self, now: i64) {
         let pause = RETRY_SECONDS_MIN.saturating_mul(4_i64.saturating_pow(self.attempts));
         self.retry_at = now + pause.min(RETRY_SECONDS_MAX);
-        self.attempts += 1;
-        if self.attempts >= ATTEMPTS_MAX {
-            self.discard();
-        }
+        self.attempts = self.attempts.saturating_add(1);
+    }
+
+    /// The last attempt sent nothing, so repeating it soon cannot cause a duplicate.
+    pub(super) fn not_sent(&mut self, now: i64) {
+        self.retry_at = self.retry_at.min(now + UNSENT_RETRY_SECONDS_MAX);
     }
 
     pub(super) fn delivered(&mut self, news: News, now: i64) {
-        self.sent.retain(|it| now - it.0 < DAY_SECONDS);
+        self.sent.retain(|(at, _)| is_within(*at, DAY_SECONDS, now));
         self.sent.push((now, news));
         self.is_refused = false;
         self.discard();
@@ -79,6 +91,11 @@ impl Schedule {
     pub(super) fn discard(&mut self) {
         self.pending = None;
     }
+}
+
+/// A time in the future comes from a clock that was ahead, and holds nothing back.
+fn is_within(at: i64, seconds: i64, now: i64) -> bool {
+    (0..seconds).contains(&now.saturating_sub(at))
 }
 
 #[cfg(test)]
@@ -102,15 +119,41 @@ mod tests {
     }
 
     #[test]
-    fn a_provider_that_always_fails_is_tried_ten_times() {
-        let (mut schedule, mut attempts) = (Schedule::default(), 0);
-        schedule.add(News::Ordinary);
+    fn news_outlasts_a_week_of_failures_and_is_due_a_minute_after_the_last() {
+        let mut schedule = Schedule::default();
+        schedule.add(News::Emergency);
+        let end = 7 * DAY_SECONDS;
+        for now in 0..end {
+            if schedule.due(now).is_some() {
+                schedule.attempt(now);
+                schedule.not_sent(now);
+            }
+        }
+        assert_eq!(schedule.due(end + 60), Some(News::Emergency));
+    }
+
+    #[test]
+    fn an_unconfirmed_message_is_repeated_at_most_hourly_in_the_long_run() {
+        let mut schedule = Schedule::default();
+        schedule.add(News::Emergency);
+        let mut on_second_day = 0;
         for now in 0..2 * DAY_SECONDS {
             if schedule.due(now).is_some() {
                 schedule.attempt(now);
-                attempts += 1;
+                on_second_day += now / DAY_SECONDS;
             }
         }
-        assert_eq!(attempts, ATTEMPTS_MAX);
+        assert_eq!(on_second_day, 24);
+    }
+
+    #[test]
+    fn what_happened_while_the_clock_was_ahead_holds_no_message_back() {
+        let ahead = 30 * DAY_SECONDS;
+        let mut schedule = Schedule::default();
+        schedule.delivered(News::Emergency, ahead);
+        schedule.add(News::Emergency);
+        schedule.attempt(ahead);
+        assert_eq!(schedule.due(0), Some(News::Emergency));
+        assert_eq!(schedule.sent_in_a_day(0), 0);
     }
 }

@@ -14,7 +14,8 @@ use super::schedule::News;
 use super::subscribers::Subscriber;
 use super::{DIRECTORY, blocks};
 use crate::Portal;
-use crate::codes::sms::{Message, NUMBER_REFUSED};
+use crate::codes::delivery::Delivery;
+use crate::codes::sms::Message;
 use crate::members::State;
 use crate::refusal::Answer;
 
@@ -45,7 +46,11 @@ fn round(portal: &Portal, sweeps: bool) -> Answer<Duration> {
     let is_behind = read_channels(portal)?;
     for (news, id) in due(portal) {
         if deliver(portal, &id, news).is_err() {
-            tracing::warn!("a notification was not sent");
+            tracing::warn!("a notification was not sent, and will be tried again");
+        }
+        // A provider that fails gets one message in each round, however many are waiting.
+        if portal.text_outage().is_some() {
+            break;
         }
     }
     Ok(if is_behind { Duration::ZERO } else { PAUSE })
@@ -110,7 +115,7 @@ fn due(portal: &Portal) -> Vec<(News, Id)> {
     let left = portal.sms().notifications_a_day().saturating_sub(sent);
     let mut due =
         Vec::from_iter(subscribers.all().filter_map(|it| Some((it.schedule.due(now)?, it))));
-    due.sort_by_key(|(news, it)| (Reverse(*news), it.next_block));
+    due.sort_by_key(|(news, it)| (Reverse(*news), it.schedule.attempts(), it.next_block));
     let emergencies = due.iter().filter(|it| it.0 == News::Emergency).count();
     due.truncate(left.max(emergencies).min(MESSAGES_PER_ROUND));
     due.into_iter().map(|(news, it)| (news, it.id.clone())).collect()
@@ -123,18 +128,19 @@ fn deliver(portal: &Portal, id: &Id, news: News) -> Answer<()> {
         return Ok(portal.subscribers().update(id, |it| it.schedule.discard())?);
     }
     let Some(subscriber) = portal.subscribers().get(id) else { return Ok(()) };
-    let sent =
+    let delivery =
         portal.send_text(&subscriber.phone, subscriber.language.as_deref(), Message::Notification);
-    match sent {
-        Ok(()) => {
-            portal.subscribers().update(id, |it| it.schedule.delivered(news, now_unix_s()))?
+    let now = now_unix_s();
+    portal.subscribers().update(id, |subscriber| match delivery {
+        Delivery::Sent => subscriber.schedule.delivered(news, now),
+        Delivery::NumberRefused => {
+            tracing::warn!("a notification was not sent, because the provider refuses its number");
+            subscriber.schedule.refused(news, now);
         }
-        Err(NUMBER_REFUSED) => {
-            portal.subscribers().update(id, |it| it.schedule.refused(news, now_unix_s()))?
-        }
-        Err(_) => {}
-    }
-    sent
+        Delivery::Failed(_) => subscriber.schedule.not_sent(now),
+        Delivery::Unconfirmed(_) => {}
+    })?;
+    Ok(())
 }
 
 fn remove_if_closed(portal: &Portal, id: &Id) -> Outcome<()> {

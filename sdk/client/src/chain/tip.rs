@@ -3,7 +3,10 @@
 use std::time::Duration;
 
 use carecord_proto::block as wire;
-use carecord_proto::common::BlockchainInfo;
+use carecord_proto::common::{Block, BlockchainInfo};
+use carecord_proto::envelope::Opened;
+use carecord_proto::protos::TxValidationCode;
+use carecord_proto::wellformed::open_envelope;
 use futures::future::try_join_all;
 use prost::Message;
 use serde::Serialize;
@@ -22,6 +25,14 @@ const ANSWER_REDUNDANT: Duration = Duration::from_millis(300);
 /// For a block that is on its way to a distant peer.
 const BLOCK_IN_FLIGHT: Duration = Duration::from_millis(500);
 const SETTLE_POLL: Duration = Duration::from_millis(10);
+
+/// The time of a committed block's last valid transaction, in Unix seconds. Its endorsers have compared it with their clocks.
+pub fn time_of(block: &Block) -> Option<i64> {
+    let mut transactions = wire::flags(block).iter().zip(wire::envelopes(block));
+    let (_, last) = transactions.rfind(|(flag, _)| **flag == TxValidationCode::Valid as u8)?;
+    let opened = Opened::open(&open_envelope(last).ok()?).ok()?;
+    Some(opened.channel_header.timestamp?.seconds)
+}
 
 /// The end of a chain as one node sees it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
