@@ -135,6 +135,7 @@ impl Job {
         let manifest = Manifest {
             missing_records: self.missing_records.max(written.missing_records),
             schedule: self.schedule.clone(),
+            sequence: next_sequence(&parent)?,
             ..written
         };
         manifest.write(&draft.backup())?;
@@ -154,10 +155,21 @@ pub fn list(parent: &Path) -> Outcome<Vec<Listed>> {
             found.push(Listed { manifest: Manifest::read(&folder)?, folder });
         }
     }
-    found.sort_by(|a, b| {
-        (a.manifest.created_unix_s, &a.folder).cmp(&(b.manifest.created_unix_s, &b.folder))
-    });
+    found.sort_by_key(|listed| (listed.manifest.order(), listed.folder.clone()));
     Ok(found)
+}
+
+/// The backups in `parent` whose manifests can be read. Other users' backups may share the directory.
+fn readable(parent: &Path) -> Outcome<impl Iterator<Item = Listed>> {
+    let folders = sources::entries(parent)?.into_iter().map(|name| parent.join(name));
+    Ok(folders
+        .filter_map(|folder| Some(Listed { manifest: Manifest::read(&folder).ok()?, folder })))
+}
+
+/// The clock may have been wrong at any earlier backup, so the order is counted and not timed.
+fn next_sequence(parent: &Path) -> Outcome<u64> {
+    let highest = readable(parent)?.map(|listed| listed.manifest.sequence).max();
+    Ok(highest.unwrap_or(0).saturating_add(1))
 }
 
 fn sync(folder: &Path) -> Outcome<()> {

@@ -35,6 +35,9 @@ pub struct Manifest {
     pub msp_id: String,
     /// When, in seconds since 1970.
     pub created_unix_s: i64,
+    /// One more than the highest in its directory when it was taken. Backups of 0.4.0 and earlier have 0.
+    #[serde(default)]
+    pub sequence: u64,
     /// Whether private keys are in it.
     pub keys: bool,
     /// Name of the configuration file.
@@ -85,6 +88,7 @@ impl Manifest {
             role: String::new(),
             msp_id: String::new(),
             created_unix_s: 0,
+            sequence: 0,
             keys: false,
             config: String::new(),
             chains: Vec::new(),
@@ -129,6 +133,11 @@ impl Manifest {
             }
         }
         Ok(manifest)
+    }
+
+    /// Sorts the backups of one directory, oldest first. The time decides only among those without a sequence number.
+    pub(super) fn order(&self) -> (u64, i64) {
+        (self.sequence, self.created_unix_s)
     }
 
     /// For each channel of which it has a peer's ledger, the number of the next block.

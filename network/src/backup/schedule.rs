@@ -1,12 +1,12 @@
 //! A host's scheduled backups: `backup.toml`, and one backup with its verification and the expiry of older ones.
 
 use std::fs::File;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Job, Listed, Manifest, back_up_host, draft, sources, status, verify};
+use super::{Job, Listed, back_up_host, draft, readable, status, verify};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::sealed::passphrase;
@@ -148,21 +148,23 @@ pub(crate) async fn take(session: &Session, settings: &Settings) -> Outcome<Path
     {
         return draft::discard(&folder).and(Err(failure));
     }
-    expired(settings)?.iter().try_for_each(|it| draft::discard(it))?;
+    expired(settings, &folder)?.iter().try_for_each(|it| draft::discard(it))?;
     manifest.require_all_records(&folder)?;
-    status::record(session.dir(), &manifest).map(|()| folder)
+    status::record_scheduled(session.dir(), &manifest, &folder).map(|()| folder)
 }
 
 /// All of this schedule's backups but the newest `keep` complete ones. An incomplete one stays only while it is the newest of all.
-fn expired(settings: &Settings) -> Outcome<Vec<PathBuf>> {
-    let folders = sources::entries(&settings.to)?.into_iter().map(|name| settings.to.join(name));
-    let read = |folder: PathBuf| Some((Manifest::read(&folder).ok()?, folder));
-    let mut own = Vec::from_iter(
-        folders.filter_map(read).filter(|(it, _)| it.schedule.as_ref() == Some(&settings.id)),
-    );
-    own.sort_by_key(|(it, _)| std::cmp::Reverse(it.created_unix_s));
+///
+/// The backup that was just `taken` is the newest whatever the others say, so it never expires.
+fn expired(settings: &Settings, taken: &Path) -> Outcome<Vec<PathBuf>> {
+    let is_own = |listed: &Listed| listed.manifest.schedule.as_ref() == Some(&settings.id);
+    let mut own = Vec::from_iter(readable(&settings.to)?.filter(is_own));
+    own.sort_by_key(|listed| {
+        let is_taken = listed.folder.file_name() == taken.file_name();
+        std::cmp::Reverse((is_taken, listed.manifest.order()))
+    });
     let (mut complete, mut expired) = (0, Vec::new());
-    for (rank, (manifest, folder)) in own.into_iter().enumerate() {
+    for (rank, Listed { manifest, folder }) in own.into_iter().enumerate() {
         complete += usize::from(manifest.missing_records == 0);
         if complete > settings.keep || manifest.missing_records > 0 && rank > 0 {
             expired.push(folder);
@@ -173,7 +175,18 @@ fn expired(settings: &Settings) -> Outcome<Vec<PathBuf>> {
 
 #[cfg(test)]
 mod tests {
+    use super::super::{Manifest, list, next_sequence};
     use super::*;
+
+    fn keeping_two(to: &Path) -> Settings {
+        Settings {
+            id: "own".to_owned(),
+            to: to.to_owned(),
+            passphrase_file: PathBuf::new(),
+            every: "1h".to_owned(),
+            keep: 2,
+        }
+    }
 
     #[tokio::test]
     async fn a_replaced_schedule_keeps_its_lock() {
@@ -204,13 +217,29 @@ mod tests {
                 Manifest { created_unix_s, schedule, missing_records, config, ..Manifest::new() };
             manifest.write(&to.path().join(created_unix_s.to_string())).unwrap();
         }
-        let settings = Settings {
-            id: "own".to_owned(),
-            to: to.path().to_owned(),
-            passphrase_file: PathBuf::new(),
-            every: "1h".to_owned(),
-            keep: 2,
-        };
-        assert_eq!(expired(&settings).unwrap(), ["6", "1"].map(|it| to.path().join(it)));
+        let found = expired(&keeping_two(to.path()), Path::new("7")).unwrap();
+        assert_eq!(found, ["6", "1"].map(|it| to.path().join(it)));
+    }
+
+    #[test]
+    fn backups_expire_in_the_order_in_which_they_were_taken_whatever_the_clock_said() {
+        let to = tempfile::tempdir().unwrap();
+        let backups =
+            [("old", 500), ("old-ahead", 9_000), ("ahead", 8_000), ("behind", 1), ("right", 600)];
+        for (name, created_unix_s) in backups {
+            let is_released = name.starts_with("old");
+            let manifest = Manifest {
+                created_unix_s,
+                sequence: if is_released { 0 } else { next_sequence(to.path()).unwrap() },
+                schedule: Some("own".to_owned()),
+                config: "network.json".to_owned(),
+                ..Manifest::new()
+            };
+            manifest.write(&to.path().join(name)).unwrap();
+        }
+        let listed = list(to.path()).unwrap().into_iter().map(|listed| listed.folder);
+        assert_eq!(Vec::from_iter(listed), backups.map(|(name, _)| to.path().join(name)));
+        let found = expired(&keeping_two(to.path()), Path::new("right")).unwrap();
+        assert_eq!(found, ["ahead", "old-ahead", "old"].map(|name| to.path().join(name)));
     }
 }

@@ -1,25 +1,31 @@
 //! When a host was last backed up, and when its next backup is overdue.
 
+use std::path::{Path, PathBuf};
 use std::time::UNIX_EPOCH;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::Manifest;
+use super::manifest::MANIFEST;
 use super::schedule::Settings;
 use crate::clock::now_unix_s;
-use crate::error::Outcome;
+use crate::error::{Failure, Outcome};
 use crate::founding::Card;
-use crate::state::{NetworkDir, read_text, replace_file};
+use crate::state::{NetworkDir, read_text, remove_if_present, replace_file};
 
 /// In the host directory. It holds a time in Unix seconds.
 const FILE: &str = "last-backup";
+/// In the host directory. It holds the [`Place`] of the last scheduled backup.
+const PLACE_FILE: &str = "last-backup-place";
+/// How far in the future a backup may be dated and still count. A restored host has another machine's clock.
+const SKEW_MAX_S: i64 = 300;
 /// How old the last backup of a host without a schedule may be.
 const UNSCHEDULED_AGE_MAX_S: i64 = 7 * 86_400;
 
 /// A host's backups.
 #[derive(Serialize)]
 pub(crate) struct BackupStatus {
-    /// When the last complete backup was taken, on a schedule or by a command.
+    /// When the last complete backup was taken, on a schedule or by a command. `None` if it is dated in the future.
     pub(crate) last_unix_s: Option<i64>,
     /// The schedule's interval.
     pub(crate) every: Option<String>,
@@ -29,11 +35,18 @@ pub(crate) struct BackupStatus {
     pub(crate) lacks_key: bool,
 }
 
+#[derive(Serialize, Deserialize)]
+struct Place {
+    created_unix_s: i64,
+    folder: PathBuf,
+}
+
 impl BackupStatus {
-    /// One missed backup is tolerated. A schedule that cannot be read is overdue at once.
+    /// One missed backup is tolerated. A schedule that cannot be read is overdue at once, and so is a backup of unknown age.
     pub(crate) fn of(dir: &NetworkDir) -> Self {
-        let last_unix_s =
-            read_text(&dir.root().join(FILE)).ok().and_then(|it| it.trim().parse().ok());
+        let recorded = recorded(dir);
+        let is_in_future = recorded.is_some_and(|time| time > now_unix_s() + SKEW_MAX_S);
+        let last_unix_s = recorded.filter(|_| !is_in_future);
         let (every, age_max) = match Settings::load(dir) {
             Ok(Some(settings)) => {
                 (Some(settings.every.clone()), settings.interval_s().saturating_mul(2))
@@ -44,7 +57,7 @@ impl BackupStatus {
         let deadline_unix_s =
             last_unix_s.or_else(|| created(dir)).unwrap_or(0).saturating_add(age_max);
         let lacks_key = dir.backup_lacks_key();
-        let deadline_unix_s = if lacks_key { 0 } else { deadline_unix_s };
+        let deadline_unix_s = if lacks_key || is_in_future { 0 } else { deadline_unix_s };
         let overdue = now_unix_s() > deadline_unix_s;
         Self { last_unix_s, every, deadline_unix_s, overdue, lacks_key }
     }
@@ -59,7 +72,68 @@ pub(crate) fn record(dir: &NetworkDir, backup: &Manifest) -> Outcome<()> {
     dir.note_backup(backup.created_unix_s)
 }
 
+/// Like [`record`], and remembers the directory. A backup that was taken by a command may be moved elsewhere on purpose.
+pub(super) fn record_scheduled(dir: &NetworkDir, backup: &Manifest, folder: &Path) -> Outcome<()> {
+    let place = Place { created_unix_s: backup.created_unix_s, folder: folder.to_owned() };
+    let json = serde_json::to_vec(&place).map_err(|error| Failure::file(folder, &error.into()))?;
+    replace_file(&dir.root().join(PLACE_FILE), &json)?;
+    record(dir, backup)
+}
+
+/// Stops counting the last backup if it was a scheduled one and is gone.
+///
+/// Only the nodes call this, because other processes need not see the backups' volume.
+pub(crate) fn forget_if_deleted(dir: &NetworkDir) -> Outcome<()> {
+    let Ok(text) = read_text(&dir.root().join(PLACE_FILE)) else { return Ok(()) };
+    let Ok(place) = serde_json::from_str::<Place>(&text) else { return Ok(()) };
+    let is_last = recorded(dir) == Some(place.created_unix_s);
+    if is_last && matches!(place.folder.join(MANIFEST).try_exists(), Ok(false)) {
+        tracing::warn!("the last scheduled backup is no longer in its directory");
+        return remove_if_present(&dir.root().join(FILE));
+    }
+    Ok(())
+}
+
+fn recorded(dir: &NetworkDir) -> Option<i64> {
+    read_text(&dir.root().join(FILE)).ok()?.trim().parse().ok()
+}
+
 fn created(dir: &NetworkDir) -> Option<i64> {
     let modified = std::fs::metadata(Card::own_file(dir)).and_then(|it| it.modified()).ok()?;
     modified.duration_since(UNIX_EPOCH).ok()?.as_secs().try_into().ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn taken_at(created_unix_s: i64) -> Manifest {
+        Manifest { created_unix_s, ..Manifest::new() }
+    }
+
+    #[test]
+    fn a_backup_that_is_dated_in_the_future_is_not_fresh() {
+        let root = tempfile::tempdir().unwrap();
+        let dir = NetworkDir::new(root.path()).unwrap();
+        record(&dir, &taken_at(now_unix_s())).unwrap();
+        assert!(!BackupStatus::of(&dir).overdue);
+        record(&dir, &taken_at(now_unix_s() + 30 * 86_400)).unwrap();
+        let status = BackupStatus::of(&dir);
+        assert!(status.overdue && status.last_unix_s.is_none());
+    }
+
+    #[test]
+    fn a_deleted_scheduled_backup_is_forgotten_unless_a_later_one_was_taken() {
+        let root = tempfile::tempdir().unwrap();
+        let dir = NetworkDir::new(root.path()).unwrap();
+        let folder = root.path().join("backup");
+        let last = || forget_if_deleted(&dir).map(|()| recorded(&dir)).unwrap();
+        taken_at(1).write(&folder).unwrap();
+        record_scheduled(&dir, &taken_at(1), &folder).unwrap();
+        assert_eq!(last(), Some(1));
+        std::fs::remove_dir_all(&folder).unwrap();
+        assert_eq!(last(), None);
+        record(&dir, &taken_at(2)).unwrap();
+        assert_eq!(last(), Some(2));
+    }
 }

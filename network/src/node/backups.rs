@@ -8,7 +8,7 @@ use carecord_monitoring::metrics::BackupMetrics;
 
 use super::background::{host_of, spawn};
 use crate::backup::schedule::{self, Settings};
-use crate::backup::status::BackupStatus;
+use crate::backup::status::{BackupStatus, forget_if_deleted};
 use crate::catch_up;
 use crate::clock::now_unix_s;
 use crate::error::Outcome;
@@ -29,14 +29,14 @@ pub(super) fn start(config_file: &Path, registry: &Registry) {
     };
     export(&dir);
     spawn("backups", move || {
-        let mut retry_at = 0;
+        let mut failed_at = None;
         loop {
             std::thread::sleep(PAUSE);
             // A command replaces the schedule only while it has the lock.
             if dir.backup_schedule().exists()
                 && let Some(_alone) = schedule::try_lock(&dir)
                 && let Ok(Some(settings)) = Settings::load(&dir)
-                && now_unix_s() >= retry_at
+                && may_retry(failed_at, &settings)
                 && let Err(failure) = take_if_due(&dir, &settings)
             {
                 // A cause or a path can contain a user's name.
@@ -44,19 +44,27 @@ pub(super) fn start(config_file: &Path, registry: &Registry) {
                     code = failure.code(),
                     "a scheduled backup failed; repeat the command `carecord backup schedule --to ...` to see the cause"
                 );
-                retry_at = now_unix_s() + settings.interval_s().min(RETRY_MAX_S);
+                failed_at = Some(now_unix_s());
             }
             export(&dir);
         }
     });
 }
 
+fn may_retry(failed_at: Option<i64>, settings: &Settings) -> bool {
+    !failed_at.is_some_and(|time| is_recent(time, settings.interval_s().min(RETRY_MAX_S)))
+}
+
+/// A time in the future comes from a wrong clock, and must not stop the schedule.
+fn is_recent(unix_s: i64, seconds: i64) -> bool {
+    (0..seconds).contains(&now_unix_s().saturating_sub(unix_s))
+}
+
 fn take_if_due(dir: &NetworkDir, settings: &Settings) -> Outcome<()> {
-    // A time in the future comes from a wrong clock, and must not stop the schedule.
-    let is_recent =
-        |last: i64| (0..settings.interval_s()).contains(&now_unix_s().saturating_sub(last));
+    forget_if_deleted(dir)?;
     let status = BackupStatus::of(dir);
-    if status.last_unix_s.is_some_and(is_recent) && !status.lacks_key
+    if status.last_unix_s.is_some_and(|last| is_recent(last, settings.interval_s()))
+        && !status.lacks_key
         || catch_up::is_pending(&dir.read()?)
     {
         return Ok(());
