@@ -118,10 +118,15 @@ pub(crate) fn is_random_serial(serial: &str) -> bool {
 
 /// When the next list is to follow, of a revocation list in PEM or DER that says so.
 pub fn next_update_of_crl(text: &[u8]) -> Option<i64> {
+    period_of_crl(text).map(|period| period.end)
+}
+
+/// From when such a list was made to when the next is to follow.
+pub(crate) fn period_of_crl(text: &[u8]) -> Option<std::ops::Range<i64>> {
     let block = pem::parse(text).ok();
     let der = block.as_ref().map_or(text, pem::Pem::contents);
     let (_, list) = CertificateRevocationList::from_der(der).ok()?;
-    Some(list.next_update()?.timestamp())
+    Some(list.last_update().timestamp()..list.next_update()?.timestamp())
 }
 
 /// The certificates in the files of a folder and the folders in it, by path; a file may hold several.

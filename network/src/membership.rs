@@ -41,7 +41,7 @@ pub fn registrar(node: &NodeEntry) -> Outcome<Credential> {
         std::fs::File::open(ca_registrar::secret(node)).and_then(|file| file.lock().map(|()| file));
     if let Ok(credential) = read_msp(&folder)
         && let Some(own) = Certificate::of_pem(credential.certificate_pem.as_bytes()).first()
-        && now_unix_s() < crate::renewal::renews_at(own)
+        && (own.not_before_unix_s..crate::renewal::renews_at(own)).contains(&now_unix_s())
     {
         return Ok(credential);
     }

@@ -14,7 +14,7 @@ mod record;
 mod steps;
 mod trust;
 
-pub(crate) use extend::{EXTENSION_DAYS, certificate_files, extend_expired};
+pub(crate) use extend::{EXTENSION_DAYS, backdate_early, certificate_files, extend_expired};
 pub(crate) use record::Phase;
 pub(crate) use steps::{Retirement, Rotation};
 pub(crate) use trust::{follow_channel, unpin_roles, write_changed};

@@ -29,6 +29,8 @@ const NEXT_S: i64 = 90 * 86_400;
 struct List {
     /// Its issuer's name, DER.
     issuer: Vec<u8>,
+    /// Its CRL number, or 0.
+    number: u64,
     entries: Vec<Entry>,
 }
 
@@ -75,9 +77,11 @@ fn list_by(
     let mut known = BTreeSet::new();
     let mut records = Vec::new();
     let serials = Vec::from_iter(revoked.iter().map(|one| plain(&one.serial)));
-    for mut entry in
-        before.iter().filter_map(|list| vouched(list, &own)).flat_map(|list| list.entries)
-    {
+    let earlier = Vec::from_iter(before.iter().filter_map(|list| vouched(list, &own)));
+    // The time keeps the numbers of an organisation's channels apart. They must rise even if it was wrong.
+    let highest = earlier.iter().map(|list| list.number).max().unwrap_or(0);
+    let number = u64::try_from(now_unix_s).unwrap_or_default().max(highest.saturating_add(1));
+    for mut entry in earlier.into_iter().flat_map(|list| list.entries) {
         if entry.revocation.reason == SUPERSEDED && serials.contains(&entry.serial) {
             entry.revocation.reason = reason;
         }
@@ -91,7 +95,6 @@ fn list_by(
             records.push(record(serial, revocation));
         }
     }
-    let number = u64::try_from(now_unix_s).unwrap_or_default();
     let edition = Edition { number, made_at: now_unix_s, next_at: now_unix_s + NEXT_S };
     issuing.revocation_list(&records, edition).map_err(failed)
 }
@@ -198,7 +201,8 @@ fn of(parsed: &CertificateRevocationList<'_>) -> List {
             reason: entry.reason_code().map_or(UNSPECIFIED, |(_, reason)| reason.0),
         },
     });
-    List { issuer: parsed.issuer().as_raw().to_vec(), entries: entries.collect() }
+    let number = parsed.crl_number().and_then(|number| u64::try_from(number).ok()).unwrap_or(0);
+    List { issuer: parsed.issuer().as_raw().to_vec(), number, entries: entries.collect() }
 }
 
 /// A serial number without the zeros that DER puts before it.
@@ -322,5 +326,13 @@ mod tests {
         let entries = read(&next).unwrap().entries;
         assert_eq!(entries.len(), 2);
         assert_eq!(entries[0], Entry { serial: plain(&ann.serial), revocation });
+    }
+
+    #[test]
+    fn the_number_rises_after_a_list_that_was_made_while_the_clock_was_ahead() {
+        let own = organisation("a.test");
+        let ahead = Bytes::from(revocation_list(&own, &[], &[], NOW + 1_000_000).unwrap());
+        let next = made(&own, &[], std::slice::from_ref(&ahead));
+        assert!(read(&next).unwrap().number > read(&ahead).unwrap().number);
     }
 }

@@ -26,7 +26,15 @@ const ADVICE: &str = "`carecord cert renew --due` shows the cause";
 /// Starts renewal for the network directory that contains a node's `nodes/NAME/node.toml`.
 pub(crate) fn start_in_node(config_file: &Path) {
     match directory_of(config_file) {
-        Some(dir) => start(dir.root().to_owned(), Output::silent()),
+        Some(dir) => {
+            // A node does not start with a certificate that is not valid yet, so this cannot wait for the first pass.
+            if let Ok(session) = Session::open(dir.root())
+                && Settings::load(&session).is_ok_and(|settings| settings.automatic)
+            {
+                backdate(&session);
+            }
+            start(dir.root().to_owned(), Output::silent());
+        }
         None => tracing::info!("no automatic renewal: the node is not in a network directory"),
     }
 }
@@ -102,6 +110,7 @@ async fn follow(session: &Session) {
 async fn renew(session: &Session, output: Output) -> bool {
     let results = match Settings::load(session) {
         Ok(settings) if settings.automatic => {
+            backdate(session);
             let results = pass::run(session, &settings).await;
             if let Err(failure) = super::refresh_crls(session).await {
                 tracing::warn!(code = failure.code(), "cannot refresh a CRL; {ADVICE}");
@@ -121,6 +130,20 @@ async fn renew(session: &Session, output: Output) -> bool {
         }
     }
     results.iter().all(|(_, result)| result.is_ok())
+}
+
+/// Undoes what a pass did while the clock was ahead.
+fn backdate(session: &Session) {
+    match crate::roots::backdate_early(session) {
+        Ok(0) => {}
+        Ok(certificates) => {
+            tracing::warn!(certificates, "certificates that were not valid yet were backdated");
+        }
+        Err(failure) => tracing::warn!(
+            code = failure.code(),
+            "cannot backdate certificates that are not valid yet; check the clock, and run `carecord cert recover`"
+        ),
+    }
 }
 
 /// Gives only the error code, because a cause or a path can contain a patient's name.

@@ -9,7 +9,7 @@ use carecord_proto::common::ConfigGroup;
 
 use super::pass::lists_of_ca;
 use super::{is_on, lock, organisation};
-use crate::certificates::next_update_of_crl;
+use crate::certificates::period_of_crl;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::configuring::{self, Change};
@@ -21,6 +21,8 @@ use crate::state::{ChannelEntry, UserEntry};
 const PATIENCE: Duration = Duration::from_secs(60);
 /// A CRL is replaced this many seconds before its next-update time. A CA's own CRL lasts 24 hours by default.
 const REFRESH_BEFORE_S: i64 = 12 * 3_600;
+/// A CRL that is dated further in the future was made by a wrong clock.
+const SKEW_MAX_S: i64 = 3_600;
 
 /// Replaces the CRLs that are due, for each organisation whose administrator is in the directory. Calls to a CA block the thread.
 pub(crate) async fn refresh_crls(session: &Session) -> Outcome<()> {
@@ -40,9 +42,16 @@ pub(crate) async fn refresh_crls(session: &Session) -> Outcome<()> {
 
 /// A channel that cannot be read is not due. Its outage has alerts of its own.
 async fn is_due(session: &Session, channel: &ChannelEntry, admin: &UserEntry) -> bool {
-    let lists = lists_on(session, channel, admin).await;
-    let next = lists.iter().flatten().filter_map(|it| next_update_of_crl(it)).max();
-    next.is_some_and(|next| next - REFRESH_BEFORE_S < now_unix_s())
+    lists_on(session, channel, admin).await.is_ok_and(|lists| are_due(&lists, now_unix_s()))
+}
+
+/// Whether there are lists that expect a successor, and none of them is current.
+pub(super) fn are_due(lists: &[Bytes], now: i64) -> bool {
+    let periods = Vec::from_iter(lists.iter().filter_map(|list| period_of_crl(list)));
+    let is_current = |period: &std::ops::Range<i64>| {
+        period.start <= now + SKEW_MAX_S && now <= period.end - REFRESH_BEFORE_S
+    };
+    !periods.is_empty() && !periods.iter().any(is_current)
 }
 
 /// The new list has the channel's entries, and whatever the CA has revoked since.

@@ -26,6 +26,9 @@ pub fn renews_at(certificate: &Certificate) -> i64 {
 }
 
 /// Whether automatic renewal applies. Only an operator brings an expired certificate back.
+///
+/// Before a certificate has begun the clock may be far behind, and its successor would then have expired already.
 pub(super) fn is_renewable(certificate: &Certificate, now: i64) -> bool {
-    lifetime_s(certificate) >= MIN_LIFETIME_S && certificate.lasts_s(now) >= 0
+    let validity = certificate.not_before_unix_s..=certificate.not_after_unix_s;
+    lifetime_s(certificate) >= MIN_LIFETIME_S && validity.contains(&now)
 }

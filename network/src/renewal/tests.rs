@@ -146,3 +146,32 @@ fn recovery_repairs_a_certificate_that_was_renewed_while_the_clock_was_ahead() {
     assert!(after.not_before_unix_s <= now_unix_s());
     assert_eq!((after.serial, after.not_after_unix_s), (before.serial, before.not_after_unix_s));
 }
+
+#[test]
+fn a_certificate_that_has_not_begun_is_backdated_once_and_not_renewed() {
+    let (_root, session) = network();
+    let (_, cas) = organisation(&session, "HospitalA").unwrap();
+    let validity = Validity::days_from(now_unix_s() + 30 * DAY_S, 365);
+    let early = cas.node("doctor", carecord_ca::NodeRole::Peer, validity).unwrap();
+    let file = &session.file().user("doctor-a").unwrap().certificate_file;
+    pairs::write_public(file, &early.certificate_pem).unwrap();
+    let read = || crate::certificates::Certificate::in_file(file).remove(0);
+    assert!(!super::schedule::is_renewable(&read(), now_unix_s()));
+    assert_eq!(crate::roots::backdate_early(&session).unwrap(), 1);
+    assert!(super::schedule::is_renewable(&read(), now_unix_s()));
+    assert_eq!(crate::roots::backdate_early(&session).unwrap(), 0);
+}
+
+#[test]
+fn a_crl_that_was_made_while_the_clock_was_ahead_is_due() {
+    let (_root, session) = network();
+    let (_, cas) = organisation(&session, "HospitalA").unwrap();
+    let now = now_unix_s();
+    let made_at =
+        |time| bytes::Bytes::from(configuring::revocation_list(&cas, &[], &[], time).unwrap());
+    let ahead = made_at(now + 3_650 * DAY_S);
+    assert!(super::crl::are_due(std::slice::from_ref(&ahead), now));
+    assert!(!super::crl::are_due(&[ahead, made_at(now)], now));
+    assert!(super::crl::are_due(&[made_at(now - 90 * DAY_S)], now));
+    assert!(!super::crl::are_due(&[], now));
+}

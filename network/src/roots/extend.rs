@@ -57,6 +57,29 @@ pub(crate) fn extend_expired(session: &Session, files: Vec<PathBuf>) -> Outcome<
     Ok(expired)
 }
 
+/// Backdates the certificates that were renewed while the clock was ahead, and returns how many. No node needs to run.
+pub(crate) fn backdate_early(session: &Session) -> Outcome<usize> {
+    let now = now_unix_s();
+    let is_early = |path: &PathBuf| {
+        leaves::read(path).is_ok_and(|certificate| now < certificate.not_before_unix_s)
+    };
+    let mut files = certificate_files(session)?;
+    files.retain(is_early);
+    if files.is_empty() {
+        return Ok(0);
+    }
+    let _lock = renewal::lock(session.dir())?;
+    let mut issuers = issuers(session)?;
+    // If the CA itself has not begun, it is the present clock that is wrong.
+    issuers.retain(|issuer| earliest_start(issuer, now) <= now);
+    let mut backdated = 0;
+    // Another node may have repaired them while this one waited for the lock.
+    for path in files.into_iter().filter(is_early) {
+        backdated += usize::from(extend(&issuers, &path, now, true)?);
+    }
+    Ok(backdated)
+}
+
 fn extend(issuers: &[Issuing], path: &Path, now: i64, is_early: bool) -> Outcome<bool> {
     let pem = read_text(path)?;
     for issuer in issuers {
