@@ -9,7 +9,7 @@ mod lookups;
 mod pending;
 
 use std::path::Path;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use axum::extract::{DefaultBodyLimit, State};
@@ -26,6 +26,7 @@ use serde_json::{Value, json};
 use tokio::runtime::Handle;
 
 use crate::Portal;
+use crate::expiry::ledger_time;
 use crate::refusal::{Answer, Refusal};
 use crate::signed::Signed;
 use callers::Caller;
@@ -36,6 +37,8 @@ use pending::Pending;
 const REQUEST_BYTES: usize = 16 << 10;
 /// How long a change waits for the one before it.
 const LOCK_TIMEOUT: Duration = Duration::from_secs(5);
+/// The pause between two deletions of what has expired.
+const SWEEP_PAUSE: Duration = Duration::from_secs(600);
 
 pub(crate) struct Confirmations {
     /// Held for the whole of a change, so that the files and the ledger change in the same order.
@@ -82,7 +85,9 @@ impl Confirmations {
     }
 }
 
-pub(crate) fn routes(_portal: &Arc<Portal>) -> Router<Arc<Portal>> {
+/// Also starts the task that deletes what has expired.
+pub(crate) fn routes(portal: &Arc<Portal>) -> Router<Arc<Portal>> {
+    tokio::spawn(sweep(Arc::downgrade(portal)));
     Router::new()
         .route("/api/confirmations/invite", signed(invitations::invite))
         .route("/api/confirmations/invitation", signed(invitations::status))
@@ -97,6 +102,26 @@ pub(crate) fn routes(_portal: &Arc<Portal>) -> Router<Arc<Portal>> {
         .route("/api/confirmations/code", signed(lookups::new_code))
         .route("/api/confirmations/resolve", signed(lookups::resolve))
         .layer(DefaultBodyLimit::max(REQUEST_BYTES))
+}
+
+async fn sweep(portal: Weak<Portal>) {
+    while let Some(portal) = portal.upgrade() {
+        // A failure is logged when it becomes a refusal, and the next sweep tries again.
+        let _ = tokio::task::spawn_blocking(move || remove_expired(&portal)).await;
+        tokio::time::sleep(SWEEP_PAUSE).await;
+    }
+}
+
+fn remove_expired(portal: &Portal) -> Answer<()> {
+    let stores = portal.confirmations.stores()?;
+    if !stores.invitations.has_expired_entries() && !stores.waiting.has_expired_entries() {
+        return Ok(());
+    }
+    drop(stores);
+    let time = Handle::current().block_on(ledger_time(portal))?;
+    let mut stores = portal.confirmations.stores()?;
+    stores.invitations.remove_expired(time)?;
+    Ok(stores.waiting.remove_expired(time)?)
 }
 
 /// A route for active users, whose handler may block.

@@ -15,6 +15,7 @@ use axum::extract::{Path, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
+use carecord_client::clock::now_unix_s;
 use carecord_client::error::Outcome;
 use carecord_health::identity::PublicSubject;
 use carecord_health::ids::{Commitment, Id};
@@ -27,6 +28,7 @@ use sha2::{Digest, Sha256};
 
 use crate::Portal;
 use crate::codes::reference;
+use crate::expiry::ledger_time;
 use crate::limits::{
     OPENING, SWEEP_PAUSE_FACTOR, SWEEP_PAUSE_MAX, SWEEP_PAUSE_MIN, TICKET, TICKETS,
 };
@@ -201,6 +203,10 @@ pub(crate) async fn sweep(portal: Weak<Portal>) {
 async fn is_over(portal: &Portal, id: &Id) -> Outcome<bool> {
     let link: Link = portal.folder.view().ledger.ask("links:Get", &[id.as_str()]).await?;
     if link.status != LinkStatus::Ended {
+        return Ok(false);
+    }
+    // The query ran at this host's time, which may be wrong.
+    if link.until <= now_unix_s() && ledger_time(portal).await? < link.until {
         return Ok(false);
     }
     Ok(!portal.links.is_awaited(id) || !serves(portal, id).await?)

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { createHash, randomBytes } from "node:crypto";
-import { readdirSync } from "node:fs";
+import { cpSync, readdirSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { all, Portal, spkiOf, textOf, utf8 } from "../../sdk/javascript/src/index.js";
 import { openLink, readLink, shareByLink } from "../../sdk/javascript/src/link/index.js";
@@ -128,6 +128,27 @@ test("a file that was not fetched yet is withheld once its record is hidden, and
   assert.equal((await fetch(files[0].location)).status, 404);
   await alice.records.erase(record.id);
   while (readdirSync(`${net.dir}/portals/HospitalA/links`).includes(link.id)) await pause(100);
+});
+
+test("the copy of an expired link stays until the ledger's time has passed its end too", async () => {
+  const kept = () => readdirSync(`${net.dir}/portals/HospitalA/links`);
+  const until = Math.floor(Date.now() / 1000) + 10;
+  const expired = await share({ until });
+  // Each sweep deletes this file, because its link is revoked. That shows when a sweep has run, without a new block.
+  const revoked = await share();
+  const file = `${net.dir}/portals/HospitalA/links/${revoked.id}`;
+  cpSync(file, `${net.root}/revoked`, { recursive: true });
+  await alice.contracts.links.revoke(revoked.id);
+  const isLedgerBehind = Date.now() < until * 1000;
+  await pause(Math.max(0, until * 1000 - Date.now()));
+  for (let sweeps = 0; sweeps < 2; sweeps++) {
+    cpSync(`${net.root}/revoked`, file, { recursive: true });
+    await net.run("portal", "restart", "HospitalA");
+    while (kept().includes(revoked.id)) await pause(100);
+  }
+  assert.ok(kept().includes(expired.id) || !isLedgerBehind);
+  await alice.records.add(utf8("a later block"));
+  while (kept().includes(expired.id)) await pause(100);
 });
 
 test("a link outlasts its portal's process, and the copy of an erased record does not", async () => {

@@ -17,11 +17,9 @@ use carecord_health::home;
 use carecord_health::homes::{current_keepers, value_at_home};
 use carecord_msp::Signer;
 use carecord_peer::{Channel, Peer};
-use carecord_proto::envelope;
 use carecord_proto::protos::TxValidationCode;
 use carecord_proto::transaction;
-use carecord_proto::wellformed::open_envelope;
-use carecord_proto::{block, vault_name};
+use carecord_proto::vault_name;
 use carecord_vault::limits::{RANGE_MAX, REPAIR_PAUSE};
 use carecord_vault::{
     Committed, Contents, Ledger, Limits, Neighbour, Store, VaultService, custodian_key,
@@ -269,8 +267,6 @@ impl Ledger for OwnLedger {
         let channel = self.0.channel(channel)?;
         let newest = channel.ledger().height().checked_sub(1)?;
         let newest = channel.ledger().block(newest).ok()??;
-        let last = open_envelope(block::envelopes(&newest).last()?).ok()?;
-        let opened = envelope::Opened::open(&last).ok()?;
-        Some(opened.channel_header.timestamp?.seconds)
+        crate::chain::time_of(&newest)
     }
 }

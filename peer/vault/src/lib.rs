@@ -104,7 +104,7 @@ pub trait Ledger: Send + Sync + 'static {
         let rows = self.health_range(channel, start, end)?;
         Some(rows.into_iter().take(limit).map(|(key, _)| key).collect())
     }
-    /// The time of the newest committed block, as its last transaction tells, in seconds since 1970; `None` if unknown.
+    /// The time of the newest committed block, as its last valid transaction tells, in seconds since 1970; `None` if unknown.
     fn time(&self, channel: &str) -> Option<i64>;
     /// Whom the peer signs as: receipts, and requests to other vaults.
     fn signer(&self) -> Arc<dyn Signer>;

@@ -138,13 +138,19 @@ impl Store {
         Ok(answer)
     }
 
-    /// Forgets what is older than refusals are kept.
-    pub(crate) fn forget_refusals(&self, now: i64) -> Result<(), Error> {
-        let oldest = now.div_euclid(DAY) - REFUSALS_KEPT_DAYS;
+    /// Forgets what is older than refusals are kept, both by `now` and by the time that its channel has confirmed.
+    pub(crate) fn forget_refusals(
+        &self,
+        now: i64,
+        confirmed_time: impl Fn(&str) -> i64,
+    ) -> Result<(), Error> {
+        let is_over = |day: i64, time: i64| day < time.div_euclid(DAY) - REFUSALS_KEPT_DAYS;
         let mut batch = WriteBatch::default();
         self.each(PREFIX, |key, _| {
-            let day = key.split('/').nth(2).and_then(|day| day.parse::<i64>().ok());
-            if day.is_some_and(|day| day < oldest) {
+            let mut parts = key.split('/').skip(1);
+            let channel = parts.next().unwrap_or_default();
+            let day = parts.next().and_then(|day| day.parse::<i64>().ok());
+            if day.is_some_and(|day| is_over(day, now) && is_over(day, confirmed_time(channel))) {
                 batch.delete(key);
             }
             let full = batch.len() >= BATCH_KEYS; // the rest is for the next sweep
@@ -211,7 +217,11 @@ mod tests {
         assert_eq!(of_day.clone().count(), REFUSALS_PER_CALLER + 1);
         assert_eq!(of_day.map(|one| one.count).sum::<u64>(), REFUSALS_PER_CALLER as u64 + 9);
 
-        store.forget_refusals(DAY * (REFUSALS_KEPT_DAYS + 1)).unwrap();
+        let later = DAY * (REFUSALS_KEPT_DAYS + 1);
+        store.forget_refusals(later, |_| DAY).unwrap();
+        let kept = store.refusals_after("care", "").unwrap();
+        assert_eq!(kept.refusals, first.refusals, "only the clock says that years have passed");
+        store.forget_refusals(later, |channel| if channel == "care" { later } else { 0 }).unwrap();
         assert!(store.refusals_after("care", "").unwrap().refusals.iter().all(|one| one.day == 1));
     }
 }

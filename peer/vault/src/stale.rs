@@ -1,6 +1,7 @@
 //! Wraps that serve nobody any more are dropped, a part of all at each sweep: whoever was away when they were deleted keeps them
 //! no longer than that.
 
+use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
 use carecord_health::access::{self, Committed, Ranged};
@@ -77,6 +78,7 @@ impl Inner {
         let from = std::mem::take(cursor);
         let from = if from.is_empty() { PREFIX.to_owned() } else { from };
         let (mut looked, mut stale) = (0, Vec::new());
+        let mut times = BTreeMap::new();
         self.store.each_from(PREFIX, &from, &mut |key, value| {
             if looked == WRAPS_PER_SWEEP {
                 key.clone_into(cursor);
@@ -86,6 +88,8 @@ impl Inner {
             let (channel, record, data_key, recipient) = parse(key).ok_or(Error::Damaged)?;
             let to = Wrap::decode(value).ok().and_then(|wrap| Id::new(wrap.recipient_id));
             let state = self.ranged(channel);
+            let time = times.entry(channel.to_owned());
+            let now = *time.or_insert_with(|| self.confirmed_time(channel, now));
             if to.is_some_and(|to| access::is_stale(&state, &record, (&to, &recipient), &own, now))
             {
                 stale.push((channel.to_owned(), record, data_key, recipient));

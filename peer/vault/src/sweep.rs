@@ -36,6 +36,7 @@ impl Inner {
     /// Looks at every content that no record named yet and at those of erased records, and forgets what no request can repeat.
     pub(crate) fn sweep(&self, erasures: Erasures, now: i64) -> Result<Swept, Error> {
         self.store.forget(now)?;
+        self.store.forget_refusals(now, |channel| self.confirmed_time(channel, now))?;
         self.sweep_pending(now)?;
         let (mut swept, mut indexed) = (Swept::default(), BTreeSet::new());
         self.each_claim(|claim| {
@@ -132,6 +133,13 @@ impl Inner {
             && now >= until
             // Whoever signed the newest block's transaction may be this far ahead of it.
             && ledger.saturating_sub(REQUEST_WINDOW_SECONDS) >= until
+    }
+
+    /// The time by which something may be deleted for good: `now`, but no later than the channel's newest block.
+    ///
+    /// This host's clock alone may be years ahead.
+    pub(crate) fn confirmed_time(&self, channel: &str, now: i64) -> i64 {
+        now.min(self.ledger.time(channel).unwrap_or(0))
     }
 
     fn each_claim(&self, mut each: impl FnMut(&Claim) -> Result<(), Error>) -> Result<(), Error> {

@@ -11,7 +11,7 @@ use carecord_proto::carecord::vault::{ShareGeneration, SharePart, Wrap};
 use prost::Message;
 use rocksdb::WriteBatch;
 
-use crate::limits::{BATCH_KEYS, Limits};
+use crate::limits::{BATCH_KEYS, Limits, REQUEST_WINDOW_SECONDS};
 use crate::once::{Moment, Once, horizon};
 use crate::pending::note_key;
 use crate::recovery::spares::{spare_of, with_spare};
@@ -313,12 +313,14 @@ impl Store {
 
     /// Forgets old counts, and deletes that no request is older than.
     ///
+    /// A delete that is dated beyond the window comes from a clock that was ahead, and would refuse every write until then.
+    ///
     /// Used access transactions stay, because a clock that is set back makes them valid again.
     pub(crate) fn forget(&self, now: i64) -> Result<(), Error> {
         self.forget_quotas(now)?;
-        self.forget_refusals(now)?;
+        let window = horizon(now)..=now.saturating_add(REQUEST_WINDOW_SECONDS);
         self.delete_where("t/", |row| {
-            Moment::from_bytes(row).is_none_or(|deleted| deleted.seconds < horizon(now))
+            Moment::from_bytes(row).is_none_or(|deleted| !window.contains(&deleted.seconds))
         })
     }
 

@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 
 use super::callers::Caller;
 use crate::Portal;
+use crate::expiry::is_in_force;
 use crate::refusal::{Answer, Refusal};
 
 /// The period in which lookups are counted.
@@ -52,7 +53,7 @@ pub(super) struct Resolve {
 pub(super) fn count(portal: &Portal, caller: &Caller) -> Answer<()> {
     let (mut lookups, now) = (portal.confirmations.lookups.lock(), now_unix_s());
     let is_patient = caller.role == Role::Patient;
-    lookups.counts.retain(|_, (_, until)| now < *until);
+    lookups.counts.retain(|_, (_, until)| is_in_force(*until, PERIOD_SECONDS, now));
     // Anybody can become a patient, and many of them must not lock the staff out.
     if is_patient && lookups.counts.len() >= ENTRIES_MAX {
         return Err(Refusal::Busy);
@@ -86,7 +87,9 @@ pub(super) fn new_code(portal: &Portal, caller: &Caller, _: IgnoredAny) -> Answe
         |_| char::from(CODE_ALPHABET[rand::random::<u32>() as usize % CODE_ALPHABET.len()]);
     let (code, until) = (String::from_iter((0..CODE_LENGTH).map(letter)), now + CODE_SECONDS);
     let mut lookups = portal.confirmations.lookups.lock();
-    lookups.codes.retain(|_, (id, until)| now < *until && *id != *patient);
+    lookups
+        .codes
+        .retain(|_, (id, until)| is_in_force(*until, CODE_SECONDS, now) && *id != *patient);
     if lookups.codes.len() >= ENTRIES_MAX || lookups.codes.contains_key(&code) {
         return Err(Refusal::Busy);
     }
@@ -98,6 +101,9 @@ pub(super) fn new_code(portal: &Portal, caller: &Caller, _: IgnoredAny) -> Answe
 pub(super) fn resolve(portal: &Portal, caller: &Caller, request: Resolve) -> Answer<Value> {
     count(portal, caller)?;
     let lookups = portal.confirmations.lookups.lock();
-    let found = lookups.codes.get(&request.code).filter(|(_, until)| now_unix_s() < *until);
+    let found = lookups
+        .codes
+        .get(&request.code)
+        .filter(|(_, until)| is_in_force(*until, CODE_SECONDS, now_unix_s()));
     Ok(found.map_or(Value::Null, |(patient, _)| json!({"patient": patient})))
 }

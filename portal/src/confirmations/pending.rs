@@ -49,9 +49,16 @@ impl<T: Serialize + DeserializeOwned> Pending<T> {
                 Err(_) => tracing::warn!(file = %path.display(), "a damaged file is ignored"),
             }
         }
-        let mut pending = Self { directory, entries };
-        pending.remove(|it| !it.is_valid())?;
-        Ok(pending)
+        Ok(Self { directory, entries })
+    }
+
+    pub(super) fn has_expired_entries(&self) -> bool {
+        self.entries.values().any(|entry| !entry.is_valid())
+    }
+
+    /// Deletes what has expired both by this host's clock and by the ledger's time.
+    pub(super) fn remove_expired(&mut self, ledger_time: i64) -> Outcome<()> {
+        self.remove(|entry| !entry.is_valid() && entry.until <= ledger_time)
     }
 
     pub(super) fn get(&self, id: &Id) -> Option<&Entry<T>> {
@@ -63,7 +70,6 @@ impl<T: Serialize + DeserializeOwned> Pending<T> {
     }
 
     pub(super) fn put(&mut self, entry: Entry<T>) -> Answer<()> {
-        self.remove(|it| !it.is_valid())?;
         if self.entries.len() >= PENDING_MAX && !self.entries.contains_key(&entry.id) {
             return Err(Refusal::TooMany("too many invitations or confirmations are pending"));
         }
@@ -85,5 +91,22 @@ impl<T: Serialize + DeserializeOwned> Pending<T> {
 
     fn path(&self, id: &Id) -> PathBuf {
         self.directory.join(format!("{id}.json"))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_entry_that_only_the_clock_calls_expired_is_refused_but_not_deleted() {
+        let home = tempfile::tempdir().unwrap();
+        let open = || Pending::<u8>::open(home.path().to_owned()).unwrap();
+        let id = Id::new("a".repeat(32)).unwrap();
+        open().put(Entry { id: id.clone(), until: 100, value: 0 }).unwrap();
+        open().remove_expired(99).unwrap();
+        assert!(open().has_expired_entries() && open().get(&id).is_none());
+        open().remove_expired(100).unwrap();
+        assert!(!open().has_expired_entries());
     }
 }

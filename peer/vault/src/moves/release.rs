@@ -97,7 +97,10 @@ impl Inner {
     }
 
     fn has_left(&self, channel: &str, patient: &Id) -> bool {
-        vaults::has_left(&self.state(channel), &self.state(main_of(channel)), patient, now())
+        let main = main_of(channel);
+        let by = |time| vaults::has_left(&self.state(channel), &self.state(main), patient, time);
+        // The ledger's time costs a block read, so it is asked only before a deletion.
+        by(now()) && by(self.confirmed_time(main, now()))
     }
 
     /// The records of which this vault still has something, by patient.

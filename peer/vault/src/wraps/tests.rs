@@ -151,6 +151,17 @@ fn a_version_and_a_record_hold_so_many_wraps_and_no_more() {
 }
 
 #[test]
+fn a_delete_from_a_clock_that_was_ahead_does_not_refuse_writes_until_then() {
+    let dir = tempfile::tempdir().unwrap();
+    let right = 100_000;
+    let ahead = right + 30 * 86_400;
+    let store = Store::open(dir.path(), ahead).unwrap();
+    delete(&store, Some(&kid(1)), ahead);
+    store.forget(right).unwrap();
+    put(&store, &[(id('d'), kid(1), wrap("w"))], right).unwrap();
+}
+
+#[test]
 fn deletes_are_remembered_as_long_as_an_older_request_could_come() {
     let dir = tempfile::tempdir().unwrap();
     let begin = 100_000;

@@ -184,6 +184,26 @@ async fn a_vault_that_no_delete_reached_drops_the_shares_of_those_who_may_read_n
 }
 
 #[tokio::test]
+async fn the_share_of_an_expired_grant_is_dropped_only_when_the_ledger_agrees_with_the_clock() {
+    let scene = Scene::new().await;
+    scene.store().await;
+    let doctor = scene.ward.person("practitioner");
+    let body = json!({"id": random_id(), "grantee": {"subject": doctor.id}, "verbs": ["read"],
+        "purposes": ["TREAT"], "until": now() + 3600});
+    scene.ward.submit(&scene.patient.identity, &["consent:Grant", &body.to_string()]);
+    let (dir, vault) = &scene.keepers[2];
+    let share = scene.shares_for(&doctor).remove(2);
+    scene.put(vault, &scene.patient, share.clone(), "").await.unwrap();
+    let later = now() + 30 * 86_400;
+    scene.ward.reaches(now());
+    vault.service.sweep(later).await.unwrap();
+    assert!(on_disk(dir.path(), &share.ciphertext));
+    scene.ward.reaches(later);
+    vault.service.sweep(later).await.unwrap();
+    assert!(!on_disk(dir.path(), &share.ciphertext));
+}
+
+#[tokio::test]
 async fn a_delete_leaves_no_two_shares_on_any_disk_even_if_one_vault_is_away() {
     let scene = Scene::new().await;
     scene.store().await;
