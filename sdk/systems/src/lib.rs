@@ -9,6 +9,7 @@
 
 mod care;
 mod chart;
+mod clock;
 mod ehr;
 mod facade;
 mod question;

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { createVerify, generateKeyPairSync } from "node:crypto";
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { text } from "node:stream/consumers";
 import { after, before, test } from "node:test";
 import { setTimeout } from "node:timers/promises";
@@ -31,6 +31,31 @@ test("what is new is written once, and corrections, deletions and returns follow
   server.resources = whole;
   await sync();
   assert.deepEqual(await names(), ALL);
+});
+
+test("a journal that was written while a clock was ahead holds no change back", async (t) => {
+  const { name, server, line, names } = await scene(t);
+  let skew = 30 * 86_400_000;
+  // With a history, a round reads only the patients that it lists.
+  server.mischief = ({ pathname }) => {
+    const headers = { date: new Date(Date.now() + skew).toUTCString() };
+    const rest = [
+      {
+        interaction: [{ code: "history-system" }],
+        resource: ["Patient", "Encounter", "Observation"].map((type) => ({ type })),
+      },
+    ];
+    if (pathname.endsWith("/metadata"))
+      return [200, { resourceType: "CapabilityStatement", fhirVersion: "4.0.1", rest }, headers];
+    if (pathname.endsWith("/_history")) return [200, { ...bundle([]), type: "history" }, headers];
+  };
+  const round = async () => (await net.run(...line(), "--once")).round;
+  await round();
+  assert.ok(JSON.parse(readFileSync(`${net.dir}/sync/${name}/sync.json`)).since > Date.now() / 1000 + 86_400);
+  skew = 0;
+  server.resources.push(result("d", "1"));
+  assert.deepEqual([(await round()).read, (await round()).read], [1, 0]);
+  assert.ok((await names()).includes("Observation/d"));
 });
 
 test("a lost journal doubles nothing", async (t) => {

@@ -24,6 +24,7 @@ use super::server::Server;
 use super::spool::{Slot, Spool};
 use super::trouble::Trouble;
 use super::{Cause, Extent, Gap, Links, Wanted, unusable, versions, who};
+use crate::clock::is_recent;
 use crate::resource::structure::is_kind;
 use crate::resource::{items, name, target, word};
 pub(super) use batches::BATCH_BYTES;
@@ -64,7 +65,8 @@ impl Request<'_> {
     pub(super) async fn run(&self, earlier: Option<Export>) -> Outcome<Export> {
         let is_usable = |export: &Export| {
             export.baseline.is_some_and(|Baseline { full: (at, size), .. }| {
-                self.server.clock() - at < FULL_EXPORT_SECONDS && export.spool.size() < 2 * size
+                is_recent(at, FULL_EXPORT_SECONDS, self.server.clock())
+                    && export.spool.size() < 2 * size
             })
         };
         if let Some(mut export) = earlier.filter(is_usable) {

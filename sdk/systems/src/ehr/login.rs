@@ -7,7 +7,7 @@ mod tests;
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::time::{Duration, SystemTime};
+use std::time::{Duration, Instant, SystemTime};
 
 use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
@@ -85,7 +85,7 @@ struct Token {
     /// None if the server does not say when it expires.
     renew_at: Option<SystemTime>,
     /// Until then a 401 is not taken as a sign that the token has expired.
-    trusted_until: Option<SystemTime>,
+    trusted_until: Option<Instant>,
     /// The scopes that the server says it has granted.
     scopes: Option<String>,
 }
@@ -151,7 +151,7 @@ impl Login {
         let mut token = self.token.lock().await;
         let is_renewed = |it: &&mut Token| Some(it.text.as_str()) != refused;
         if let Some(token) = token.as_mut().filter(|_| self.proof.is_some()).filter(is_renewed) {
-            token.trusted_until = Some(SystemTime::now() + RENEWAL_PAUSE);
+            token.trusted_until = Some(Instant::now() + RENEWAL_PAUSE);
         }
     }
 
@@ -232,8 +232,8 @@ impl Token {
 
     fn is_usable(&self, refused: Option<&str>) -> bool {
         let is_ahead = |moment: SystemTime| SystemTime::now() < moment;
-        let is_trusted =
-            Some(self.text.as_str()) != refused || self.trusted_until.is_some_and(is_ahead);
+        let is_trusted = Some(self.text.as_str()) != refused
+            || self.trusted_until.is_some_and(|until| Instant::now() < until);
         is_trusted && self.renew_at.is_none_or(is_ahead)
     }
 }

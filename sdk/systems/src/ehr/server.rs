@@ -1,6 +1,7 @@
 //! A FHIR server: what it says that it can do, and single resources.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::{AtomicI64, Ordering};
 
 use bytes::Bytes;
 use carecord_client::clock::now_unix_s;
@@ -23,8 +24,8 @@ pub(crate) struct Server {
     pub(super) kinds: Vec<(&'static str, &'static str)>,
     pub(super) has_everything: bool,
     pub(super) has_history: bool,
-    /// How many seconds its clock is ahead of this machine's.
-    clock_offset: i64,
+    /// How many seconds its clock is ahead of this machine's, as of the last response. Either clock may be corrected.
+    clock_offset: AtomicI64,
 }
 
 /// A resource as the server sent it.
@@ -63,19 +64,22 @@ impl Server {
             kinds: searched_kinds(&told),
             has_everything: via.map_or(tells_everything, |via| via == Via::Everything),
             has_history: texts(&told, "rest.interaction.code").contains(&"history-system"),
-            clock_offset: http::clock(&answer) - now_unix_s(),
+            clock_offset: AtomicI64::new(http::clock(&answer) - now_unix_s()),
             http,
         })
     }
 
     /// The server's clock, seconds since 1970.
     pub(crate) fn clock(&self) -> i64 {
-        now_unix_s() + self.clock_offset
+        now_unix_s() + self.clock_offset.load(Ordering::Relaxed)
     }
 
     /// A successful response to a GET of FHIR JSON.
     pub(super) async fn get(&self, address: &str) -> Result<Response<Bytes>, Trouble> {
         let answer = Box::pin(self.http.attempt(http::get, address)).await?;
+        if answer.headers().contains_key(hyper::header::DATE) {
+            self.clock_offset.store(http::clock(&answer) - now_unix_s(), Ordering::Relaxed);
+        }
         Trouble::of(&answer).map_or(Ok(answer), Err)
     }
 

@@ -18,6 +18,7 @@ use super::report::Report;
 use super::roster::{Placed, Roster};
 use super::update::Update;
 use super::writing::Writer;
+use crate::clock::{is_in_future, is_recent};
 use crate::ehr::{
     Cause, Change, Export, Extent, Feed, Gap, LeftOut, Links, Lists, People, Server, Source,
     fingerprint,
@@ -101,7 +102,7 @@ impl Rounds {
         let is_due = |person: &&Id| {
             let page =
                 self.journal.pages.get(*person).filter(|it| it.marks == links.revision(person));
-            page.and_then(|it| Some(now.saturating_sub(it.read?) < self.again_s(it))) != Some(true)
+            page.and_then(|it| Some(is_recent(it.read?, self.again_s(it), now))) != Some(true)
                 && self.resting.get(*person).is_none_or(|(since, rest)| since.elapsed() >= *rest)
         };
         let due = Vec::from_iter(allowing.keys().filter(is_due));
@@ -218,7 +219,8 @@ impl Rounds {
         let (seen, concerned, now) = match (&self.source, self.journal.since()) {
             (Source::Patients(server), None) => (BTreeSet::new(), Vec::new(), server.clock()),
             (Source::Patients(server), Some(_))
-                if self.lists.0 == Lists::Nothing && server.clock() - self.lists.1 < POLL_S =>
+                if self.lists.0 == Lists::Nothing
+                    && is_recent(self.lists.1, POLL_S, server.clock()) =>
             {
                 return Ok(server.clock());
             }
@@ -230,8 +232,12 @@ impl Rounds {
                 if lists == Lists::Nothing {
                     return Ok(clock);
                 }
-                let concerned =
-                    self.concerned(changes.iter().filter(|it| !self.seen.contains(&it.mark)));
+                let concerned = if is_in_future(since, clock) {
+                    // A clock was ahead, so the list has missed whatever changed since its correction.
+                    self.journal.pages.keys().cloned().collect()
+                } else {
+                    self.concerned(changes.iter().filter(|it| !self.seen.contains(&it.mark)))
+                };
                 (changes.into_iter().map(|it| it.mark).collect(), concerned, clock)
             }
             (Source::Folder(folder), _) if fingerprint(folder) == self.seen => {

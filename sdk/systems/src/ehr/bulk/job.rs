@@ -14,6 +14,7 @@ use hyper::{Request, Response, StatusCode, header};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use crate::clock::is_recent;
 use crate::ehr::http::{self, Http};
 use crate::ehr::server::{body, encoded, malformed};
 use crate::ehr::trouble::Trouble;
@@ -101,7 +102,7 @@ impl Job {
     /// Leaves the export on the server, so that the next round fetches its files again.
     pub(super) async fn keep(mut self, http: &Http, file: Option<&Path>) -> Outcome<()> {
         let since = *self.failing_since.get_or_insert_with(now_unix_s);
-        match file.filter(|_| now_unix_s().saturating_sub(since) < RETRY_SECONDS_MAX) {
+        match file.filter(|_| is_recent(since, RETRY_SECONDS_MAX, now_unix_s())) {
             Some(file) => self.save(file),
             None => self.end(http, file).await,
         }
@@ -158,7 +159,7 @@ impl Job {
     /// Asks until the export is complete.
     async fn poll(&self, http: &Http, url: &str) -> Result<Response<Bytes>, Stop> {
         let (mut pause, mut faults) = (PAUSE_MIN, 0);
-        while now_unix_s().saturating_sub(self.started) < EXPORT_DAYS_MAX * 86_400 {
+        while is_recent(self.started, EXPORT_DAYS_MAX * 86_400, now_unix_s()) {
             let request = Request::get("/").header(header::ACCEPT, "application/json");
             let answer = http.status(request, url).await;
             let asked_pause = answer.as_ref().ok().and_then(http::retry_after);
