@@ -26,6 +26,7 @@ use tonic::{Status, Streaming, transport::Channel as Connection};
 
 use crate::{
     config::{IDLE_BROADCAST_STREAMS, RemoteNode},
+    dialled::Dialled,
     per_channel::PerChannel,
     remote::{connect, tls_roots},
 };
@@ -57,7 +58,7 @@ pub(crate) struct Candidate {
 pub(crate) struct Orderers {
     identity: Option<TlsIdentity>,
     configured: Vec<RemoteNode>,
-    dialled: Mutex<HashMap<RemoteNode, Arc<Orderer>>>,
+    dialled: Dialled<Orderer>,
     by_channel: PerChannel<Arc<Candidate>>,
     /// By channel, a configuration that the ledger may not have reached yet.
     expected: Mutex<HashMap<String, Bundle>>,
@@ -97,7 +98,7 @@ impl crate::Peer {
 
 impl Orderers {
     pub(crate) fn new(identity: Option<TlsIdentity>, configured: Vec<RemoteNode>) -> Self {
-        let (dialled, by_channel) = (Mutex::default(), PerChannel::default());
+        let (dialled, by_channel) = (Dialled::default(), PerChannel::default());
         Self { identity, configured, dialled, by_channel, expected: Mutex::default() }
     }
 
@@ -132,7 +133,7 @@ impl Orderers {
 
     /// Dials every orderer anew when it is asked next: this peer shows another certificate.
     pub(crate) fn forget(&self) {
-        self.dialled.lock().clear();
+        self.dialled.forget();
         self.by_channel.forget();
     }
 
@@ -175,11 +176,11 @@ impl Orderers {
     }
 
     fn dialled(&self, node: RemoteNode) -> Option<Arc<Orderer>> {
-        let mut dialled = self.dialled.lock();
-        if let Some(known) = dialled.get(&node) {
-            return Some(Arc::clone(known));
-        }
-        let connection = match connect(&node, self.identity.as_ref()) {
+        self.dialled.get(node, |node| self.dial(node))
+    }
+
+    fn dial(&self, node: &RemoteNode) -> Option<Orderer> {
+        let connection = match connect(node, self.identity.as_ref()) {
             Ok(connection) => connection,
             Err(error) => {
                 tracing::warn!(address = node.address, %error, "orderer cannot be dialled");
@@ -191,9 +192,7 @@ impl Orderers {
             .max_decoding_message_size(MAX_MESSAGE_BYTES)
             .max_encoding_message_size(MAX_MESSAGE_BYTES);
         let (idle, down_until) = (Arc::default(), Mutex::default());
-        let orderer = Arc::new(Orderer { node: node.clone(), presence, client, idle, down_until });
-        dialled.insert(node, Arc::clone(&orderer));
-        Some(orderer)
+        Some(Orderer { node: node.clone(), presence, client, idle, down_until })
     }
 }
 

@@ -1,7 +1,6 @@
 //! Other peers that may endorse: known from the peer's own configuration and from the channels' anchor peers.
 
 use std::{
-    collections::HashMap,
     sync::Arc,
     time::{Duration, Instant},
 };
@@ -15,7 +14,7 @@ use carecord_proto::protos::{ProposalResponse, SignedProposal};
 use parking_lot::Mutex;
 use tonic::{Code, Response, Status, transport::Channel as Connection};
 
-use crate::{config::RemoteNode, per_channel::PerChannel};
+use crate::{config::RemoteNode, dialled::Dialled, per_channel::PerChannel};
 
 /// A peer of this or another organisation, and the connection to it.
 #[derive(Debug)]
@@ -35,7 +34,7 @@ pub(crate) struct RemotePeers {
     own_address: String,
     identity: Option<TlsIdentity>,
     configured: Vec<RemoteNode>,
-    dialled: Mutex<HashMap<RemoteNode, Arc<RemotePeer>>>,
+    dialled: Dialled<RemotePeer>,
     by_channel: PerChannel<Arc<RemotePeer>>,
 }
 
@@ -106,7 +105,7 @@ impl RemotePeers {
             own_address,
             identity,
             configured,
-            dialled: Mutex::default(),
+            dialled: Dialled::default(),
             by_channel: PerChannel::default(),
         }
     }
@@ -118,7 +117,7 @@ impl RemotePeers {
 
     /// Dials every peer anew when it is asked next: this peer shows another certificate.
     pub(crate) fn forget(&self) {
-        self.dialled.lock().clear();
+        self.dialled.forget();
         self.by_channel.forget();
     }
 
@@ -132,17 +131,10 @@ impl RemotePeers {
             }
             nodes.push(with_tls_roots(node, bundle));
         }
-        nodes.into_iter().filter_map(|node| self.dialled(node)).collect()
-    }
-
-    fn dialled(&self, node: RemoteNode) -> Option<Arc<RemotePeer>> {
-        let mut dialled = self.dialled.lock();
-        if let Some(known) = dialled.get(&node) {
-            return Some(Arc::clone(known));
-        }
-        let peer = Arc::new(self.dial(&node)?);
-        dialled.insert(node, Arc::clone(&peer));
-        Some(peer)
+        nodes
+            .into_iter()
+            .filter_map(|node| self.dialled.get(node, |node| self.dial(node)))
+            .collect()
     }
 
     /// A peer with a new connection, which no other call uses.
