@@ -12,6 +12,7 @@ mod members;
 mod payments;
 mod records;
 mod sample;
+mod staleness;
 
 use std::path::PathBuf;
 use std::sync::Arc;

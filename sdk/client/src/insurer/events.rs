@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use bytes::Bytes;
 use carecord_health::NAME;
 use carecord_proto::common::BlockchainInfo;
 use carecord_sdk::Network;
@@ -13,6 +14,7 @@ use prost::Message;
 use serde::{Deserialize, Serialize};
 use tokio::time::{sleep, timeout};
 
+use super::staleness::until_stale;
 use super::{Error, Insurer, PAUSE};
 use crate::acting::Acting;
 use crate::codes::Code;
@@ -20,8 +22,9 @@ use crate::error::{Exit, Failure, Outcome};
 use crate::session::from_sdk;
 use crate::state::{read_text, replace_file};
 
-/// A peer that has said nothing for so long is asked anew: it may have fallen silent.
-const SILENCE: Duration = Duration::from_secs(30);
+/// While a stream has no events, its peer is checked this often.
+const CHECK_INTERVAL: Duration = Duration::from_secs(15);
+/// How long a peer may take to open a stream, or to tell its height.
 const OPENING: Duration = Duration::from_secs(3);
 
 /// What a valid transaction has announced.
@@ -142,10 +145,16 @@ impl Feed {
                 self.connect().await?;
                 continue;
             };
-            match timeout(SILENCE, open.next()).await {
-                Ok(Some(Ok(block))) => self.take(block),
-                Err(_) => self.open = None,
-                Ok(_) => {
+            let peers = &self.peers;
+            let height = |peer: usize| height_at(&peers[peer]);
+            let next = tokio::select! {
+                biased;
+                next = open.next() => next,
+                () = Box::pin(until_stale(peers.len(), height, CHECK_INTERVAL)) => None,
+            };
+            match next {
+                Some(Ok(block)) => self.take(block),
+                _ => {
                     // Another peer may have what this one cannot give.
                     self.peers.rotate_left(1);
                     self.open = None;
@@ -197,8 +206,20 @@ fn peers(Acting { session, user, channel, .. }: &Acting) -> Outcome<Vec<Network>
 }
 
 async fn height(me: &Acting) -> Outcome<u64> {
-    let chain = me.person.contract().network().contract("qscc");
-    let info = me.ask(async |_| chain.evaluate("GetChainInfo", [me.channel.clone()]).await).await?;
+    let network = me.person.contract().network();
+    height_in(&me.ask(async |_| chain_info(network).await).await?)
+}
+
+async fn height_at(peer: &Network) -> Option<u64> {
+    let info = timeout(OPENING, chain_info(peer)).await.ok()?.ok()?;
+    height_in(&info).ok()
+}
+
+async fn chain_info(network: &Network) -> Result<Bytes, carecord_sdk::Error> {
+    network.contract("qscc").evaluate("GetChainInfo", [network.name().to_owned()]).await
+}
+
+fn height_in(info: &[u8]) -> Outcome<u64> {
     Ok(BlockchainInfo::decode(info).map_err(|error| Failure::new(Code::Deliver, error))?.height)
 }
 

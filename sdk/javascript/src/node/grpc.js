@@ -74,10 +74,12 @@ export function direct(channel, peers, tls) {
         },
       ).finally(() => done.abort());
     },
-    async *stream(org, method, message, signal) {
+    async *stream(org, method, message, signal, onDialled) {
       const [peer] = peersOf(org);
       passOver(org, peer);
-      yield* messagesOf(dial(peer, tls), method, message, signal);
+      const session = dial(peer, tls);
+      onDialled?.(async (_org, path, body, headers) => checked(await exchange(session, path, body, signal, headers)));
+      yield* messagesOf(session, method, message, signal);
     },
   };
 }

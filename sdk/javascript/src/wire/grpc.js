@@ -11,7 +11,7 @@ import { Message, malformed } from "./protobuf.js";
  * @property {string} channel
  * @property {Record<string, string>} peers by MSP id, the address by which each peer's vault is known
  * @property {(org: string, method: string, messages: Bytes[], headers?: Record<string, string>) => Promise<Answer>} call
- * @property {(org: string, method: string, message: Bytes, signal: AbortSignal) => AsyncIterable<Bytes>} [stream] where answers can come one by one
+ * @property {(org: string, method: string, message: Bytes, signal: AbortSignal, onDialled?: (call: Transport["call"]) => void) => AsyncIterable<Bytes>} [stream] where answers can come one by one. `onDialled` gets a way to call the same peer over the stream's own connection
  * @property {import("../endorsement/roots.js").TrustRoots} [roots] where the way leads through a portal: whose signatures count
  * @property {() => { channel: string, members: string[] }[]} [circles] those of the caller's organisation, if this is the main channel
  * @property {() => number} now milliseconds since 1970

@@ -4,8 +4,7 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { invalid } from "../../error.js";
 import { jsonIn } from "../../formats/json.js";
-import { Message } from "../../wire/protobuf.js";
-import { feed } from "./feed.js";
+import { chainInfo, feed, heightIn } from "./feed.js";
 
 /** @import { Gateway } from "../../gateway.js" */
 /** @import { Event, Place } from "./feed.js" */
@@ -88,10 +87,7 @@ async function* merged(feeds) {
 }
 
 /** @param {Gateway} gateway */
-const height = async (gateway) =>
-  new Message(await gateway.evaluate({ chaincode: "qscc", args: ["GetChainInfo", gateway.transport.channel] })).number(
-    1,
-  );
+const height = async (gateway) => heightIn(await gateway.evaluate(chainInfo(gateway.transport.channel)));
 
 /** @param {string} [checkpoint] @returns {Record<string, Place>} */
 function read(checkpoint) {
