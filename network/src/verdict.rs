@@ -36,7 +36,7 @@ pub(crate) struct Verdict {
     channels: Vec<Availability>,
     /// Records with too few copies or key shares, at any holder. `None` until every vault here has answered and finished comparing.
     short_records: Option<u64>,
-    /// Those among them that no vault can complete.
+    /// Those among them that no vault can complete. An acknowledged loss is in neither count.
     unrepairable_records: u64,
     /// Block logs, databases and encrypted records with damage that is not repaired.
     damaged_files: u64,
@@ -97,7 +97,7 @@ impl Verdict {
         });
         let lost = (self.unrepairable_records > 0).then(|| {
             let count = self.unrepairable_records;
-            format!("records that no vault can complete: {count}. See `carecord explain CarecordDataDamaged`")
+            format!("records that no vault can complete: {count}. See `carecord vault lost`, and `carecord explain CarecordDataDamaged`")
         });
         let overdue = self.backup.as_ref().and_then(|it| match it.lacks_key {
             true => Some(
