@@ -6,6 +6,8 @@ route:
   routes:
     - matchers: ['severity="critical"']
       receiver: on-call
+      # If one Prometheus scrapes several organisations, their common outage is one notification.
+      group_by: [alertname]
       group_wait: 10s
 
 # For example `email_configs`, `webhook_configs` or `pagerduty_configs`.

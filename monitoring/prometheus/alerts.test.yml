@@ -1,4 +1,5 @@
 # `promtool test rules alerts.test.yml`. Each case lists all that fires, so a further alert fails it too.
+# Faults that last for days are in alerts.days.test.yml. Where no peer gives a verdict, a channel without a leader also pages.
 
 rule_files:
   - alerts.yml
@@ -56,6 +57,7 @@ tests:
           - {value: 1, labels: '{alertname="CarecordNodeDown", node="o2"}'}
           - {value: 1, labels: '{alertname="CarecordNodeDown", node="o3"}'}
           - {value: 1, labels: '{alertname="CarecordOrdererNoLeader"}'}
+          - {value: 1, labels: '{alertname="CarecordRecordsUnavailable"}'}
 
   - name: all three gone, for more than an hour
     interval: 1m
@@ -81,6 +83,7 @@ tests:
           - {value: 1, labels: '{alertname="CarecordNodeDown", node="o2"}'}
           - {value: 1, labels: '{alertname="CarecordNodeDown", node="o3"}'}
           - {value: 1, labels: '{alertname="CarecordOrdererNoLeader"}'}
+          - {value: 1, labels: '{alertname="CarecordRecordsUnavailable"}'}
       - expr: *firing
         eval_time: 80m
         exp_samples:
@@ -88,6 +91,7 @@ tests:
           - {value: 1, labels: '{alertname="CarecordNodeDown", node="o2"}'}
           - {value: 1, labels: '{alertname="CarecordNodeDown", node="o3"}'}
           - {value: 1, labels: '{alertname="CarecordOrdererNoLeader"}'}
+          - {value: 1, labels: '{alertname="CarecordRecordsUnavailable"}'}
 
   - name: one organisation scrapes its follower, while the others fail in turn
     interval: 1m
@@ -110,6 +114,7 @@ tests:
         eval_time: 50m
         exp_samples:
           - {value: 1, labels: '{alertname="CarecordOrdererNoLeader"}'}
+          - {value: 1, labels: '{alertname="CarecordRecordsUnavailable"}'}
 
   - name: its own orderer is down, and the other two may still have a leader
     interval: 1m
@@ -124,7 +129,7 @@ tests:
         exp_samples:
           - {value: 1, labels: '{alertname="CarecordNodeDown", node="o1"}'}
 
-  - name: its own orderer is down, and a circle needs both
+  - name: its own orderer is down, and the channel needs both
     interval: 1m
     input_series:
       - {series: 'up{job="orderer", node="o1"}', values: 1x5 0x85}
@@ -137,6 +142,7 @@ tests:
         exp_samples:
           - {value: 1, labels: '{alertname="CarecordNodeDown", node="o1"}'}
           - {value: 1, labels: '{alertname="CarecordOrdererNoLeader"}'}
+          - {value: 1, labels: '{alertname="CarecordRecordsUnavailable"}'}
 
   - name: an orderer without a vote knows no leader
     interval: 1m
@@ -164,6 +170,7 @@ tests:
           - {value: 1, labels: '{alertname="CarecordNodeDown", node="o2"}'}
           - {value: 1, labels: '{alertname="CarecordNodeDown", node="o3"}'}
           - {value: 1, labels: '{alertname="CarecordOrdererNoLeader"}'}
+          - {value: 1, labels: '{alertname="CarecordRecordsUnavailable"}'}
 
   - name: portals and synchronisations
     interval: 1m
@@ -179,8 +186,8 @@ tests:
       - expr: *firing
         eval_time: 130m
         exp_samples:
-          - {value: 1, labels: '{alertname="CarecordServiceDown", node="a"}'}
-          - {value: 1, labels: '{alertname="CarecordServiceUnhealthy", node="b"}'}
+          - {value: 1, labels: '{alertname="CarecordServiceDown"}'}
+          - {value: 1, labels: '{alertname="CarecordServiceUnhealthy"}'}
           - {value: 1, labels: '{alertname="CarecordPortalRequestsFailing", node="c"}'}
           - {value: 1, labels: '{alertname="CarecordSyncPatientsWaiting", node="d"}'}
           - {value: 1, labels: '{alertname="CarecordSyncStalled", node="e"}'}
@@ -365,6 +372,12 @@ tests:
     interval: 1m
     input_series:
       - {series: 'carecord_reachable{node="a"}', values: 0x20}
+      - {series: 'carecord_resource_usage_ratio{node="c", resource="descriptors"}', values: 0.9x20}
+      - {series: 'carecord_resource_usage_ratio{node="d", resource="streams"}', values: 0.81x20}
+      - {series: 'carecord_resource_usage_ratio{node="e", resource="tasks"}', values: 0.79x20}
+      - {series: 'carecord_clock_offset_seconds{node="f"}', values: 61x20}
+      - {series: 'carecord_clock_offset_seconds{node="g"}', values: -3600x20}
+      - {series: 'carecord_clock_offset_seconds{node="h"}', values: -59x20}
       - {series: 'process_start_time_seconds{job="peer_b", node="b"}', values: 0+60x20}
       - {series: 'process_open_fds{node="c"}', values: 900x20}
       - {series: 'process_max_fds{node="c"}', values: 1000x20}
@@ -375,6 +388,9 @@ tests:
           - {value: 1, labels: '{alertname="CarecordNodeUnreachable", node="a"}'}
           - {value: 1, labels: '{alertname="CarecordNodeRestarting", node="b"}'}
           - {value: 1, labels: '{alertname="CarecordFilesExhausted", node="c"}'}
+          - {value: 1, labels: '{alertname="CarecordResourceNearLimit", node="d"}'}
+          - {value: 1, labels: '{alertname="CarecordClockWrong", node="f"}'}
+          - {value: 1, labels: '{alertname="CarecordClockWrong", node="g"}'}
 
   - name: certificates that end in five and in twenty days, one that is refused, an old list
     interval: 1m
@@ -469,7 +485,7 @@ tests:
               description: "Look at the process and the end of its log."
               runbook_url: docs/operate/runbook.md#carecordnodedown
 
-  - name: one witness is down at A, both at B, and C's only peer
+  - name: one witness is down at A, both at B, C's only peer is down, D has a second peer, and E's peer accepts no client
     interval: 1m
     input_series:
       - {series: 'carecord_records_available{organisation="A", channel="a"}', values: 1x60}
@@ -478,25 +494,247 @@ tests:
       - {series: 'carecord_records_available{organisation="A", channel="circle"}', values: 1x60}
       - {series: 'carecord_records_survive_failure{organisation="A", channel="circle"}', values: 0x60}
       - {series: 'carecord_records_holders_down{organisation="A", channel="circle"}', values: 0x60}
-      - {series: 'up{organisation="A"}', values: 1x60}
-      - {series: 'carecord_vault_short_records{organisation="A"}', values: 0x60}
       - {series: 'carecord_records_available{organisation="B", channel="b"}', values: 1x5 0x55}
-      - {series: 'up{organisation="B"}', values: 1x60}
-      - {series: 'carecord_vault_short_records{organisation="B"}', values: 0x60}
-      - {series: 'carecord_records_available{organisation="C", channel="c", node="peer"}', values: 1x5 stale}
-      - {series: 'carecord_vault_short_records{organisation="C", node="peer"}', values: 0x5 stale}
-      - {series: 'up{organisation="C", node="peer"}', values: 1x5 0x55}
-      - {series: 'up{organisation="C", node="ca"}', values: 1x60}
+      - {series: 'carecord_records_available{organisation="C", channel="c", node="c"}', values: 1x5 stale}
+      - {series: 'up{job="peer", organisation="C", node="c"}', values: 1x5 0x55}
+      - {series: 'up{job="ca", organisation="C", node="ca"}', values: 1x60}
+      - {series: 'up{job="peer", organisation="D", node="d1"}', values: 1x5 0x55}
+      - {series: 'up{job="peer", organisation="D", node="d2"}', values: 1x60}
+      - {series: 'up{job="peer", organisation="E", node="e"}', values: 1x60}
+      - {series: 'carecord_reachable{job="peer", organisation="E", node="e"}', values: 1x5 0x55}
     promql_expr_test:
-      - expr: &by_channel count by (alertname, channel) (ALERTS{alertstate="firing"})
+      - expr: &by_organisation count by (alertname, organisation) (ALERTS{alertstate="firing"})
         eval_time: 5m
         exp_samples: []
-      - expr: *by_channel
+      - expr: *by_organisation
         eval_time: 40m
         exp_samples:
-          - {value: 1, labels: '{alertname="CarecordRecordsAtRisk", channel="a"}'}
-          - {value: 1, labels: '{alertname="CarecordRecordsUnavailable", channel="b"}'}
-          - {value: 1, labels: '{alertname="CarecordRecordsUnavailable", channel="c"}'}
+          - {value: 1, labels: '{alertname="CarecordRecordsAtRisk", organisation="A"}'}
+          - {value: 1, labels: '{alertname="CarecordRecordsUnavailable", organisation="B"}'}
+          - {value: 1, labels: '{alertname="CarecordRecordsUnavailable", organisation="C"}'}
+          - {value: 1, labels: '{alertname="CarecordNodeDown", organisation="C"}'}
+          - {value: 1, labels: '{alertname="CarecordNodeDown", organisation="D"}'}
+          - {value: 1, labels: '{alertname="CarecordRecordsUnavailable", organisation="E"}'}
+          - {value: 1, labels: '{alertname="CarecordNodeUnreachable", organisation="E"}'}
+
+  - name: a partition is one page, which names each channel of care
+    interval: 1m
+    input_series:
+      - {series: 'up{job="peer_a", node="peer", organisation="A"}', values: 1x40}
+      - {series: 'up{job="orderer", node="orderer", organisation="A"}', values: 1x40}
+      - {series: 'carecord_records_available{job="peer_a", node="peer", organisation="A", channel="care"}', values: 1x2 0x19 1x17}
+      - {series: 'carecord_raft_has_leader{job="orderer", node="orderer", organisation="A", channel="care"}', values: 1x2 0x19 1x17}
+      - {series: 'participation_consensus_relation{job="orderer", node="orderer", organisation="A", channel="care"}', values: 1x40}
+      - {series: 'participation_status{job="orderer", node="orderer", organisation="A", channel="care"}', values: 1x40}
+      - {series: 'carecord_records_available{job="peer_a", node="peer", organisation="A", channel="care-home-1"}', values: 1x2 0x19 1x17}
+      - {series: 'carecord_raft_has_leader{job="orderer", node="orderer", organisation="A", channel="care-home-1"}', values: 1x2 0x19 1x17}
+      - {series: 'participation_consensus_relation{job="orderer", node="orderer", organisation="A", channel="care-home-1"}', values: 1x40}
+      - {series: 'participation_status{job="orderer", node="orderer", organisation="A", channel="care-home-1"}', values: 1x40}
+      - {series: 'carecord_records_available{job="peer_a", node="peer", organisation="A", channel="care-circle-0123456789abcdef0123456789abcdef"}', values: 1x2 0x19 1x17}
+      - {series: 'carecord_raft_has_leader{job="orderer", node="orderer", organisation="A", channel="care-circle-0123456789abcdef0123456789abcdef"}', values: 1x2 0x19 1x17}
+      - {series: 'participation_consensus_relation{job="orderer", node="orderer", organisation="A", channel="care-circle-0123456789abcdef0123456789abcdef"}', values: 1x40}
+      - {series: 'participation_status{job="orderer", node="orderer", organisation="A", channel="care-circle-0123456789abcdef0123456789abcdef"}', values: 1x40}
+      - {series: 'carecord_channel_info{job="peer_a", node="peer", organisation="A", channel="care-home-1", kind="home", description="the home channel of A"}', values: 1x40}
+      - {series: 'carecord_channel_info{job="orderer", node="orderer", organisation="A", channel="care-home-1", kind="home", description="the home channel of A"}', values: 1x40}
+      - {series: 'carecord_calls_total{job="peer_a", node="peer", organisation="A", outcome="failed"}', values: 0x2 0+60x19 1140x17}
+      - {series: 'carecord_service_healthy{job="portal", node="portal", organisation="A"}', values: 1x1 0x22 1x15}
+      - {series: 'up{job="sync", node="sync", organisation="A"}', values: 1x3 0x19 1x16}
+      - {series: 'carecord_backup_deadline_timestamp_seconds{job="peer_a", node="peer", organisation="A"}', values: 600x23 90000x16}
+    promql_expr_test:
+      - expr: &pages count by (alertname, organisation) (ALERTS{alertstate="firing", severity="critical"})
+        eval_time: 20m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordRecordsUnavailable", organisation="A"}'}
+      - expr: *pages
+        eval_time: 30m
+        exp_samples: []
+      - expr: &ever_paged count by (alertname, organisation) (count_over_time(ALERTS{alertstate="firing", severity="critical"}[1h]))
+        eval_time: 40m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordRecordsUnavailable", organisation="A"}'}
+    alert_rule_test:
+      - alertname: CarecordRecordsUnavailable
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, organisation: A}
+            exp_annotations:
+              summary: "A cannot store or open records on channel care, on the home channel of A"
+              description: "`carecord network status` gives the cause, and the warnings that fire beside this alert give details."
+              runbook_url: docs/operate/runbook.md#carecordrecordsunavailable
+
+  - name: the insurer's outage does not page the hospital
+    interval: 1m
+    input_series:
+      - {series: 'carecord_records_available{job="peer_a", node="peer", organisation="A", channel="care"}', values: 1x20}
+      - {series: 'carecord_records_available{job="peer_a", node="peer", organisation="A", channel="care-circle-0123456789abcdef0123456789abcdef"}', values: 0x20}
+      - {series: 'carecord_channel_info{job="peer_a", node="peer", organisation="A", channel="care-circle-0123456789abcdef0123456789abcdef", kind="circle", description="the circle of A and Insurer"}', values: _x10 1x10}
+      - {series: 'carecord_raft_has_leader{job="orderer", node="orderer", organisation="A", channel="care-circle-0123456789abcdef0123456789abcdef"}', values: 0x20}
+      - {series: 'participation_consensus_relation{job="orderer", node="orderer", organisation="A", channel="care-circle-0123456789abcdef0123456789abcdef"}', values: 1x20}
+      - {series: 'participation_status{job="orderer", node="orderer", organisation="A", channel="care-circle-0123456789abcdef0123456789abcdef"}', values: 1x20}
+    promql_expr_test:
+      - expr: *ever_paged
+        eval_time: 20m
+        exp_samples: []
+      - expr: *by_organisation
+        eval_time: 20m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordClaimsUnavailable", organisation="A"}'}
+          - {value: 1, labels: '{alertname="CarecordOrdererNoLeader"}'}
+    alert_rule_test:
+      - alertname: CarecordClaimsUnavailable
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, organisation: A, channel: care-circle-0123456789abcdef0123456789abcdef}
+            exp_annotations:
+              summary: "A cannot submit or open claims on channel care-circle-0123456789abcdef0123456789abcdef"
+              description: "Care is not affected. A circle needs both of its members."
+              runbook_url: docs/operate/runbook.md#carecordclaimsunavailable
+      - alertname: CarecordClaimsUnavailable
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, organisation: A, channel: care-circle-0123456789abcdef0123456789abcdef}
+            exp_annotations:
+              summary: "A cannot submit or open claims on the circle of A and Insurer"
+              description: "Care is not affected. A circle needs both of its members."
+              runbook_url: docs/operate/runbook.md#carecordclaimsunavailable
+
+  - name: a whole host fails, and its portal stays down afterwards
+    interval: 1m
+    input_series:
+      - {series: 'up{job="peer_a", node="peer", organisation="A"}', values: 1x2 0x19 1x17}
+      - {series: 'up{job="orderer", node="orderer", organisation="A"}', values: 1x2 0x19 1x17}
+      - {series: 'up{job="portal", node="portal", organisation="A"}', values: 1x2 0x37}
+      - {series: 'up{job="sync", node="sync", organisation="A"}', values: 1x2 0x37}
+    promql_expr_test:
+      - expr: *ever_paged
+        eval_time: 20m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordRecordsUnavailable", organisation="A"}'}
+      - expr: *pages
+        eval_time: 30m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordServiceDown", organisation="A"}'}
+    alert_rule_test:
+      - alertname: CarecordServiceDown
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {severity: critical, organisation: A, job: portal}
+            exp_annotations:
+              summary: "a service of A does not answer: portal sync"
+              description: "Without the portal, browsers cannot reach the network. Without sync, charts become outdated."
+              runbook_url: docs/operate/runbook.md#carecordservicedown
+
+  - name: a stopped synchronisation does not hide the portal, and a later outage ends neither alert
+    interval: 1m
+    input_series:
+      - {series: 'up{job="sync", node="sync", organisation="A"}', values: 0x30}
+      - {series: 'up{job="portal", node="portal", organisation="A"}', values: 1x5 0x24}
+      - {series: 'up{job="peer_a", node="peer", organisation="A"}', values: 1x15 0x14}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing", severity="critical"})
+        eval_time: 25m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordServiceDown", job="sync"}'}
+          - {value: 1, labels: '{alertname="CarecordServiceDown", job="portal"}'}
+          - {value: 1, labels: '{alertname="CarecordRecordsUnavailable"}'}
+
+  - name: a portal cannot send text messages
+    interval: 1m
+    input_series:
+      - {series: 'carecord_service_healthy{job="portal", node="portal", organisation="A"}', values: 0x10}
+    promql_expr_test:
+      - expr: *pages
+        eval_time: 8m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordServiceUnhealthy", organisation="A"}'}
+    alert_rule_test:
+      - alertname: CarecordServiceUnhealthy
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: critical, organisation: A, job: portal}
+            exp_annotations:
+              summary: "a service of A is running, but cannot do its work: portal"
+              description: "`carecord network status` gives the reason. An unhealthy portal may not send emergency notifications."
+              runbook_url: docs/operate/runbook.md#carecordserviceunhealthy
+
+  - name: a peer that restarts during an outage does not end the page
+    interval: 1m
+    input_series:
+      - {series: 'up{job="peer_a", node="peer", organisation="A"}', values: 1x20}
+      - {series: 'carecord_records_available{job="peer_a", node="peer", organisation="A", channel="care"}', values: 0x9 stale 0x9}
+    promql_expr_test:
+      - expr: *pages
+        eval_time: 10m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordRecordsUnavailable", organisation="A"}'}
+      - expr: *pages
+        eval_time: 11m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordRecordsUnavailable", organisation="A"}'}
+
+  - name: the only peer and the only orderer are down, and then the peer starts alone
+    interval: 1m
+    input_series:
+      - {series: 'up{job="peer_a", node="peer", organisation="A"}', values: 1x1 0x7 1x10}
+      - {series: 'process_start_time_seconds{job="peer_a", node="peer", organisation="A"}', values: _x10 590x10}
+      - {series: 'carecord_records_available{job="peer_a", node="peer", organisation="A", channel="care"}', values: 1x1 stale _x8 0x9}
+      - {series: 'up{job="orderer", node="orderer", organisation="A"}', values: 1x1 0x18}
+      - {series: 'consensus_etcdraft_cluster_size{job="orderer", node="orderer", organisation="A", channel="care"}', values: 1x1 stale}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing", severity="critical"}[15m])
+        eval_time: 20m30s
+        exp_samples:
+          - {value: 15, labels: '{alertname="CarecordRecordsUnavailable", alertstate="firing", organisation="A", severity="critical"}'}
+
+  - name: one disk damages two nodes, and the page ends when both are repaired
+    interval: 1m
+    input_series:
+      - {series: 'up{job="peer_a", node="peer", organisation="A"}', values: 1x10 0x9 1x20}
+      - {series: 'up{job="peer_b", node="second", organisation="A"}', values: 1x40}
+      - {series: 'up{job="orderer", node="orderer", organisation="A"}', values: 1x40}
+      - {series: 'carecord_damaged_logs{job="orderer", node="orderer", organisation="A"}', values: 1x12 0x27}
+      - {series: 'carecord_vault_unrepairable_records{job="peer_a", node="peer", organisation="A"}', values: 1x10 stale _x9 0 0 1x7 0x9}
+      - {series: 'process_start_time_seconds{job="peer_a", node="peer", organisation="A"}', values: _x21 1250x19}
+    promql_expr_test:
+      - expr: *pages
+        eval_time: 8m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordDataDamaged", organisation="A"}'}
+      - expr: *pages
+        eval_time: 18m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordDataDamaged", organisation="A"}'}
+      - expr: *pages
+        eval_time: 22m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordDataDamaged", organisation="A"}'}
+      - expr: *pages
+        eval_time: 25m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordDataDamaged", organisation="A"}'}
+      - expr: *pages
+        eval_time: 33m
+        exp_samples: []
+    alert_rule_test:
+      - alertname: CarecordDataDamaged
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: critical, organisation: A}
+            exp_annotations:
+              summary: "A has damaged or lost data that it cannot repair, at: orderer peer"
+              description: "The node's log names the file or the record. The node may not start again."
+              runbook_url: docs/operate/runbook.md#carecorddatadamaged
+
+  - name: a node that repairs its damage by a restart pages nobody
+    interval: 1m
+    input_series:
+      - {series: 'up{job="orderer", node="orderer", organisation="A"}', values: 1x20}
+      - {series: 'carecord_damaged_logs{job="orderer", node="orderer", organisation="A"}', values: 0x4 1 0x14}
+      - {series: 'process_start_time_seconds{job="orderer", node="orderer", organisation="A"}', values: 0x5 330x14}
+    promql_expr_test:
+      - expr: *ever_paged
+        eval_time: 20m
+        exp_samples: []
 
   - name: damage that stays, damage that was repaired, missing key shares, and a late backup
     interval: 1m
@@ -513,7 +751,7 @@ tests:
       - expr: *firing
         eval_time: 130m
         exp_samples:
-          - {value: 1, labels: '{alertname="CarecordDataDamaged", node="a"}'}
+          - {value: 1, labels: '{alertname="CarecordDataDamaged"}'}
           - {value: 1, labels: '{alertname="CarecordDamageFound", node="b"}'}
           - {value: 1, labels: '{alertname="CarecordDamageFound", node="c"}'}
           - {value: 1, labels: '{alertname="CarecordRecordsUnderReplicated", node="d"}'}

@@ -1,26 +1,127 @@
-# What someone should be woken for; `promtool test rules alerts.test.yml` tries it.
+# Alert rules. `promtool test rules alerts.test.yml` tests them, and `carecord explain NAME` prints an alert's section of the runbook.
 #
-# A rule that waits (`for`) waits longer than the shortest window that it looks at: else one bad moment would fire it, and only when
-# it is over. Each links to its section of the runbook, which `carecord explain NAME` prints.
+# Only the group carecord-pages is critical: care is affected, or data is at risk. All other alerts are warnings (decision 97).
 #
-# The rules hold whether Prometheus scrapes all nodes of a channel or only those of one organisation.
+# A rule that waits (`for`) waits longer than the shortest window that it looks at. Otherwise one bad moment would fire it, and only
+# when it is over. The rules hold whether Prometheus scrapes all nodes of a channel or only those of one organisation.
+#
+# Summaries look a channel's description up in carecord_channel_info. A join would change an alert's labels whenever that metric
+# comes or goes, and the alert would resolve and fire again.
 
 groups:
-  - name: carecord-records
+  # One cause raises one page for each organisation. These alerts therefore have no label for the channel or the node, and the last
+  # four do not begin during an outage of records, which may be their cause. One that has just fired goes on, also after a
+  # restart of Prometheus.
+  - name: carecord-pages
     rules:
-      # The peers' verdict, or none of the organisation's peers answers. Only a peer has the vault's metrics.
+      # One of three signs: the peers' verdict; ordering has stopped, and no peer gives a verdict; or no peer accepts clients.
+      # A circle carries claims, not care. Its name identifies it where the nodes export no description.
+      - record: carecord:care_unavailable
+        expr: |-
+          (
+            max by (organisation, channel) (last_over_time(carecord_records_available{channel!~".+-circle-[0-9a-f]{32}"}[1m])) == 0
+            or
+              0 * max by (channel) (ALERTS{alertname="CarecordOrdererNoLeader", channel!~".+-circle-[0-9a-f]{32}"})
+              unless on () (last_over_time(carecord_records_available[1m]) or max by (organisation) (up{job=~"peer.*"}) == 0)
+          ) unless on (channel) carecord_channel_info{kind="circle"}
+          or
+            max by (organisation) (up{job=~"peer.*"} * (carecord_reachable or up)) == 0
+
+      # A node that is down exports nothing, so the next two rules repeat their own last value. They write it again at each
+      # evaluation, so the window limits only how long Prometheus itself may be down. A node finds its damage again after a start.
+      - record: carecord:damaged
+        expr: |-
+          carecord_damaged_logs > 0 or carecord_vault_damaged_contents > 0 or carecord_vault_unrepairable_records > 0
+          or last_over_time(carecord:damaged[7d]) and (up == 0 or time() - process_start_time_seconds < 120)
+          or 0 * up
+
+      - record: carecord:backup_deadline
+        expr: |-
+          max by (organisation) (carecord_backup_deadline_timestamp_seconds)
+          or last_over_time(carecord:backup_deadline[7d]) and on (organisation) up
+
+      # A peer that has just started has no verdict yet, which does not end the outage.
       - alert: CarecordRecordsUnavailable
         expr: |-
-          max by (organisation, channel) (carecord_records_available) == 0
-          or
-            0 * max by (organisation, channel) (last_over_time(carecord_records_available[24h]))
-            unless on (organisation) (up == 1 and last_over_time(carecord_vault_short_records[24h]))
+          count by (organisation) (
+            carecord:care_unavailable
+            or ALERTS{alertname="CarecordRecordsUnavailable", alertstate="firing"}
+              and on (organisation) time() - process_start_time_seconds{job=~"peer.*"} < 120
+              unless on (organisation) carecord_records_available)
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.organisation }} cannot store or open records on channel {{ $labels.channel }}"
-          description: "`carecord network status` names the nodes that are missing."
+          summary: "{{ or $labels.organisation `the network` }} cannot store or open records{{ range $index, $found := printf `carecord:care_unavailable{organisation=%q, channel!=''}` $labels.organisation | query | sortByLabel `channel` }}{{ if $index }},{{ end }} on {{ with printf `carecord_channel_info{channel=%q}` $found.Labels.channel | query }}{{ first . | label `description` }}{{ else }}channel {{ $found.Labels.channel }}{{ end }}{{ end }}"
+          description: "`carecord network status` gives the cause, and the warnings that fire beside this alert give details."
           runbook_url: docs/operate/runbook.md#carecordrecordsunavailable
+
+      - alert: CarecordDataDamaged
+        expr: |-
+          count by (organisation) (carecord:damaged > 0)
+          unless on (organisation) (
+            carecord:care_unavailable
+            unless on (organisation) last_over_time(ALERTS{alertname="CarecordDataDamaged", alertstate="firing"}[2h]))
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ or $labels.organisation `the network` }} has damaged or lost data that it cannot repair, at:{{ range printf `carecord:damaged{organisation=%q} > 0` $labels.organisation | query | sortByLabel `node` }} {{ or .Labels.node .Labels.instance }}{{ end }}"
+          description: "The node's log names the file or the record. The node may not start again."
+          runbook_url: docs/operate/runbook.md#carecorddatadamaged
+
+      - alert: CarecordBackupOverdue
+        expr: |-
+          time() - carecord:backup_deadline > 0
+          unless on (organisation) (
+            carecord:care_unavailable
+            unless on (organisation) last_over_time(ALERTS{alertname="CarecordBackupOverdue", alertstate="firing"}[2h]))
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "the backup of {{ $labels.organisation }}'s host is overdue"
+          description: "Its keys and wallets have no other copy."
+          runbook_url: docs/operate/runbook.md#carecordbackupoverdue
+
+      # Portals and synchronisations are separate alerts, so that a stopped synchronisation cannot hide the failure of the portal.
+      # If both stop together, the portal's alert stands for both.
+      - alert: CarecordServiceDown
+        expr: |-
+          count by (organisation, job) (
+            up{job=~"portal|sync"} == 0
+              and on (organisation, job) last_over_time(ALERTS{alertname="CarecordServiceDown", alertstate="firing"}[2h])
+            or up{job="portal"} == 0 unless on (organisation) carecord:care_unavailable
+            or up{job="sync"} == 0 unless on (organisation) (carecord:care_unavailable or up{job="portal"} == 0))
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "a service of {{ or $labels.organisation `the network` }} does not answer:{{ range printf `up{organisation=%q, job=~'portal|sync'} == 0` $labels.organisation | query | sortByLabel `node` }} {{ or .Labels.node .Labels.instance }}{{ end }}"
+          description: "Without the portal, browsers cannot reach the network. Without sync, charts become outdated."
+          runbook_url: docs/operate/runbook.md#carecordservicedown
+
+      - alert: CarecordServiceUnhealthy
+        expr: |-
+          count by (organisation, job) (
+            carecord_service_healthy == 0
+              and on (organisation, job) last_over_time(ALERTS{alertname="CarecordServiceUnhealthy", alertstate="firing"}[2h])
+            or carecord_service_healthy == 0 unless on (organisation) carecord:care_unavailable)
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "a service of {{ or $labels.organisation `the network` }} is running, but cannot do its work:{{ range printf `carecord_service_healthy{organisation=%q, job=%q} == 0` $labels.organisation $labels.job | query | sortByLabel `node` }} {{ or .Labels.node .Labels.instance }}{{ end }}"
+          description: "`carecord network status` gives the reason. An unhealthy portal may not send emergency notifications."
+          runbook_url: docs/operate/runbook.md#carecordserviceunhealthy
+
+  - name: carecord-records
+    rules:
+      - alert: CarecordClaimsUnavailable
+        expr: |-
+          max by (organisation, channel) (carecord_records_available) == 0
+          unless on (organisation, channel) carecord:care_unavailable
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.organisation }} cannot submit or open claims on {{ with printf `carecord_channel_info{channel=%q}` $labels.channel | query }}{{ first . | label `description` }}{{ else }}channel {{ $labels.channel }}{{ end }}"
+          description: "Care is not affected. A circle needs both of its members."
+          runbook_url: docs/operate/runbook.md#carecordclaimsunavailable
 
       - alert: CarecordRecordsAtRisk
         expr: |-
@@ -29,7 +130,7 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.organisation }} cannot lose another key-share holder on channel {{ $labels.channel }}"
+          summary: "{{ $labels.organisation }} cannot lose another key-share holder on {{ with printf `carecord_channel_info{channel=%q}` $labels.channel | query }}{{ first . | label `description` }}{{ else }}channel {{ $labels.channel }}{{ end }}"
           description: "One more failure would stop records from opening."
           runbook_url: docs/operate/runbook.md#carecordrecordsatrisk
 
@@ -42,15 +143,6 @@ groups:
           description: "Other members' vaults are unreachable, or refuse the copies."
           runbook_url: docs/operate/runbook.md#carecordrecordsunderreplicated
 
-      - alert: CarecordDataDamaged
-        expr: carecord_damaged_logs > 0 or carecord_vault_damaged_contents > 0 or carecord_vault_unrepairable_records > 0
-        for: 5m
-        labels: {severity: critical}
-        annotations:
-          summary: "{{ or $labels.node $labels.instance }} has damaged data that it cannot repair"
-          description: "Its log names the file. It may not start again."
-          runbook_url: docs/operate/runbook.md#carecorddatadamaged
-
       - alert: CarecordDamageFound
         expr: |-
           (time() - carecord_log_damage_timestamp_seconds < 3600 or increase(carecord_vault_damage_found_total[1h]) > 0)
@@ -60,15 +152,6 @@ groups:
           summary: "{{ or $labels.node $labels.instance }} has found and repaired damaged data"
           description: "Its disk may be failing."
           runbook_url: docs/operate/runbook.md#carecorddamagefound
-
-      - alert: CarecordBackupOverdue
-        expr: time() - max by (organisation) (carecord_backup_deadline_timestamp_seconds) > 0
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: "the backup of {{ $labels.organisation }}'s host is overdue"
-          description: "Its keys and wallets have no other copy."
-          runbook_url: docs/operate/runbook.md#carecordbackupoverdue
 
   - name: carecord-nodes
     rules:
@@ -84,7 +167,7 @@ groups:
       - alert: CarecordNodeUnreachable
         expr: carecord_reachable == 0
         for: 1m
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
           summary: "new clients cannot connect to {{ or $labels.node $labels.instance }}"
           description: "Open connections go on. Its certificate has ended, or it has no place for another connection."
@@ -107,10 +190,32 @@ groups:
           description: "At the limit it refuses connections."
           runbook_url: docs/operate/runbook.md#carecordfilesexhausted
 
+      # CarecordFilesExhausted covers the descriptors.
+      - alert: CarecordResourceNearLimit
+        expr: |-
+          carecord_resource_usage_ratio > 0.8
+          unless (carecord_resource_usage_ratio{resource="descriptors"} and on (instance, node) process_open_fds / process_max_fds > 0.8)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ or $labels.node $labels.instance }} uses {{ $value | humanizePercentage }} of its limit of {{ $labels.resource }}"
+          description: "At the limit it refuses further work."
+          runbook_url: docs/operate/runbook.md#carecordresourcenearlimit
+
+      # Nodes refuse requests whose time is 15 minutes off.
+      - alert: CarecordClockWrong
+        expr: abs(carecord_clock_offset_seconds) > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "the clock of {{ or $labels.node $labels.instance }} differs by {{ $value | humanizeDuration }} from the other members' clocks"
+          description: "At 15 minutes, the other members refuse its requests."
+          runbook_url: docs/operate/runbook.md#carecordclockwrong
+
       - alert: CarecordDiskLow
         expr: carecord_disk_free_bytes / carecord_disk_size_bytes < 0.15
         for: 2m
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
           summary: "the disk of {{ or $labels.node $labels.instance }} has {{ $value | humanizePercentage }} left"
           description: "On a full disk the node ends."
@@ -147,7 +252,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "clients of {{ or $labels.node $labels.instance }} wait {{ $value | humanizeDuration }} for a commit on channel {{ $labels.channel }}"
+          summary: "clients of {{ or $labels.node $labels.instance }} wait {{ $value | humanizeDuration }} for a commit on {{ with printf `carecord_channel_info{channel=%q}` $labels.channel | query }}{{ first . | label `description` }}{{ else }}channel {{ $labels.channel }}{{ end }}"
           description: "One in twenty waits that long or longer."
           runbook_url: docs/operate/runbook.md#carecordwaitingtoolong
 
@@ -169,7 +274,7 @@ groups:
           / sum by (node, instance) (rate(carecord_calls_total[2m])) > 0.05
           unless on () ALERTS{alertname="CarecordOrdererNoLeader"}
         for: 3m
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
           summary: "{{ $value | humanizePercentage }} of the calls to {{ or $labels.node $labels.instance }} fail"
           description: "The node, or one that it needs, is unavailable or too slow."
@@ -177,24 +282,6 @@ groups:
 
   - name: carecord-services
     rules:
-      - alert: CarecordServiceDown
-        expr: up{job=~"portal|sync"} == 0
-        for: 2m
-        labels: {severity: critical}
-        annotations:
-          summary: "{{ or $labels.node $labels.instance }} does not answer"
-          description: "Without the portal, browsers cannot reach the network. Without sync, charts become outdated."
-          runbook_url: docs/operate/runbook.md#carecordservicedown
-
-      - alert: CarecordServiceUnhealthy
-        expr: carecord_service_healthy == 0
-        for: 5m
-        labels: {severity: critical}
-        annotations:
-          summary: "{{ or $labels.node $labels.instance }} is running, but cannot do its work"
-          description: "`carecord network status` gives the reason."
-          runbook_url: docs/operate/runbook.md#carecordserviceunhealthy
-
       - alert: CarecordPortalRequestsFailing
         expr: |-
           sum by (node, instance) (rate(carecord_portal_requests_total{outcome!="served"}[2m]))
@@ -244,6 +331,10 @@ groups:
 
   - name: carecord-ordering
     rules:
+      # Repeats its own last value while an orderer is down.
+      - record: carecord:cluster_size
+        expr: consensus_etcdraft_cluster_size or last_over_time(carecord:cluster_size[1d]) and on (instance, node) up == 0
+
       # Every orderer counts the consenters that it is connected to, whether it leads or follows.
       - alert: CarecordOrdererQuorumAtRisk
         expr: |-
@@ -253,7 +344,7 @@ groups:
         for: 3m
         labels: {severity: warning}
         annotations:
-          summary: "channel {{ $labels.channel }} has {{ $value }} orderers left and cannot lose another"
+          summary: "{{ with printf `carecord_channel_info{channel=%q}` $labels.channel | query }}{{ first . | label `description` }}{{ else }}channel {{ $labels.channel }}{{ end }} has {{ $value }} orderers left and cannot lose another"
           description: "One more failure stops ordering."
           runbook_url: docs/operate/runbook.md#carecordordererquorumatrisk
 
@@ -264,26 +355,26 @@ groups:
           (
             max by (channel) (carecord_raft_has_leader and participation_consensus_relation == 1 and participation_status == 1)
             or
-              2 * count by (channel) (last_over_time(carecord_raft_has_leader[24h]) and on (instance, node) up == 0)
-              >= max by (channel) (last_over_time(consensus_etcdraft_cluster_size[24h]))
+              2 * count by (channel) (carecord:cluster_size and on (instance, node) up == 0)
+              >= max by (channel) (carecord:cluster_size)
             or
               max by (channel) (ledger_blockchain_height)
               and on () max(up{job=~"orderer.*"}) == 0 and on () count(up{job=~"orderer.*"}) >= 3
-              unless on (channel) last_over_time(consensus_etcdraft_cluster_size[24h])
+              unless on (channel) carecord:cluster_size
           ) unless on (channel) carecord_raft_has_leader == 1
         for: 1m
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
-          summary: "channel {{ $labels.channel }} has no leader"
+          summary: "{{ with printf `carecord_channel_info{channel=%q}` $labels.channel | query }}{{ first . | label `description` }}{{ else }}channel {{ $labels.channel }}{{ end }} has no leader"
           description: "No orderer that this Prometheus scrapes knows one. A majority of the orderers must be up and reach each other."
           runbook_url: docs/operate/runbook.md#carecordorderernoleader
 
       - alert: CarecordOrdererSplitLeader
         expr: sum by (channel) (consensus_etcdraft_is_leader) > 1
         for: 1m
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
-          summary: "channel {{ $labels.channel }} has {{ $value }} leaders"
+          summary: "{{ with printf `carecord_channel_info{channel=%q}` $labels.channel | query }}{{ first . | label `description` }}{{ else }}channel {{ $labels.channel }}{{ end }} has {{ $value }} leaders"
           description: "One of them is cut off, or belongs to another network."
           runbook_url: docs/operate/runbook.md#carecordorderersplitleader
 
@@ -291,7 +382,7 @@ groups:
         expr: increase(consensus_etcdraft_leader_changes[15m]) >= 4
         labels: {severity: warning}
         annotations:
-          summary: "{{ or $labels.node $labels.instance }} keeps seeing new leaders on channel {{ $labels.channel }}"
+          summary: "{{ or $labels.node $labels.instance }} keeps seeing new leaders on {{ with printf `carecord_channel_info{channel=%q}` $labels.channel | query }}{{ first . | label `description` }}{{ else }}channel {{ $labels.channel }}{{ end }}"
           description: "Each election holds transactions up for a second or two."
           runbook_url: docs/operate/runbook.md#carecordleaderchurn
 
@@ -302,7 +393,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ or $labels.node $labels.instance }} fails to propose to channel {{ $labels.channel }}"
+          summary: "{{ or $labels.node $labels.instance }} fails to propose to {{ with printf `carecord_channel_info{channel=%q}` $labels.channel | query }}{{ first . | label `description` }}{{ else }}channel {{ $labels.channel }}{{ end }}"
           description: "Clients get SERVICE_UNAVAILABLE and repeat."
           runbook_url: docs/operate/runbook.md#carecordproposalfailures
 
@@ -332,9 +423,9 @@ groups:
 
       - alert: CarecordChannelParticipationFailed
         expr: participation_status == 3
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
-          summary: "{{ or $labels.node $labels.instance }} has stopped serving channel {{ $labels.channel }}"
+          summary: "{{ or $labels.node $labels.instance }} has stopped serving {{ with printf `carecord_channel_info{channel=%q}` $labels.channel | query }}{{ first . | label `description` }}{{ else }}channel {{ $labels.channel }}{{ end }}"
           description: "The other orderers go on as long as they are a majority."
           runbook_url: docs/operate/runbook.md#carecordchannelparticipationfailed
 
@@ -348,16 +439,16 @@ groups:
         for: 3m
         labels: {severity: warning}
         annotations:
-          summary: "{{ or $labels.node $labels.instance }} does not catch up on channel {{ $labels.channel }}"
+          summary: "{{ or $labels.node $labels.instance }} does not catch up on {{ with printf `carecord_channel_info{channel=%q}` $labels.channel | query }}{{ first . | label `description` }}{{ else }}channel {{ $labels.channel }}{{ end }}"
           description: "It lacks {{ $value }} blocks that others had a minute ago."
           runbook_url: docs/operate/runbook.md#carecordledgerheightdiverged
 
       - alert: CarecordChannelNotServed
         expr: ledger_blockchain_height{job=~"peer.*"} == 0
         for: 1m
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
-          summary: "{{ or $labels.node $labels.instance }} cannot open its ledger of channel {{ $labels.channel }}"
+          summary: "{{ or $labels.node $labels.instance }} cannot open its ledger of {{ with printf `carecord_channel_info{channel=%q}` $labels.channel | query }}{{ first . | label `description` }}{{ else }}channel {{ $labels.channel }}{{ end }}"
           description: "It is running with its other channels."
           runbook_url: docs/operate/runbook.md#carecordchannelnotserved
 
@@ -366,9 +457,9 @@ groups:
           sum by (channel) (rate(broadcast_processed_count{status="SUCCESS"}[2m])) > 0
           and on (channel) max by (channel) (changes(ledger_blockchain_height{job=~"peer.*"}[2m])) == 0
         for: 3m
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
-          summary: "orderers accept transactions of channel {{ $labels.channel }}, but no peer commits a block"
+          summary: "orderers accept transactions of {{ with printf `carecord_channel_info{channel=%q}` $labels.channel | query }}{{ first . | label `description` }}{{ else }}channel {{ $labels.channel }}{{ end }}, but no peer commits a block"
           description: "No client learns what became of its transaction."
           runbook_url: docs/operate/runbook.md#carecordledgerstalled
 
@@ -390,7 +481,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the transactions of channel {{ $labels.channel }} are invalid"
+          summary: "{{ $value | humanizePercentage }} of the transactions of {{ with printf `carecord_channel_info{channel=%q}` $labels.channel | query }}{{ first . | label `description` }}{{ else }}channel {{ $labels.channel }}{{ end }} are invalid"
           description: "They were ordered and do not count; conflicts are not among them."
           runbook_url: docs/operate/runbook.md#carecordinvalidtxratehigh
 
@@ -401,7 +492,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the transactions of channel {{ $labels.channel }} conflict"
+          summary: "{{ $value | humanizePercentage }} of the transactions of {{ with printf `carecord_channel_info{channel=%q}` $labels.channel | query }}{{ first . | label `description` }}{{ else }}channel {{ $labels.channel }}{{ end }} conflict"
           description: "Clients change the same keys at the same time."
           runbook_url: docs/operate/runbook.md#carecordmvccconflictshigh
 
@@ -447,7 +538,7 @@ groups:
       - alert: CarecordCertificateExpires7d
         expr: min by (role, subject, msp) (carecord_certificate_not_after_timestamp_seconds) - time() < 7 * 86400
         for: 5m
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
           summary: "the {{ $labels.role }} certificate of {{ $labels.subject }} ends in {{ $value | humanizeDuration }}"
           description: "After that the node is refused, and does not start."
@@ -456,7 +547,7 @@ groups:
       - alert: CarecordCertificateRefused
         expr: carecord_certificate_refused == 1
         for: 2m
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
           summary: "the {{ $labels.kind }} certificate in the files of {{ or $labels.node $labels.instance }} is not in force"
           description: "It goes on with the old one, and would not start again."
@@ -465,7 +556,7 @@ groups:
       - alert: CarecordHsmUnavailable
         expr: carecord_hsm_unavailable == 1
         for: 1m
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
           summary: "{{ or $labels.node $labels.instance }} cannot sign with its PKCS#11 token"
           description: "It cannot endorse, cut blocks or issue certificates until the token is back."

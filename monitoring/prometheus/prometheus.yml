@@ -4,6 +4,7 @@
 #
 # Dashboards made for Fabric group by `job` and expect these names. /metrics opens to client certificates of the node's
 # own organisation alone, so each organisation is a job with files of its own. Our dashboard and alerts name a node by the label `node`.
+# Critical alerts are raised for each value of the label `organisation`.
 
 global:
   scrape_interval: 10s
@@ -41,7 +42,7 @@ scrape_configs:
       key_file: certificates/org1/client.key
     static_configs:
       - targets: ["localhost:9444"]
-        labels: {node: peer0-org1}
+        labels: {node: peer0-org1, organisation: org1}
 
   - job_name: peer0_org2
     scheme: https
@@ -51,7 +52,7 @@ scrape_configs:
       key_file: certificates/org2/client.key
     static_configs:
       - targets: ["localhost:9445"]
-        labels: {node: peer0-org2}
+        labels: {node: peer0-org2, organisation: org2}
 
   - job_name: peer0_org3
     scheme: https
@@ -61,7 +62,7 @@ scrape_configs:
       key_file: certificates/org3/client.key
     static_configs:
       - targets: ["localhost:9446"]
-        labels: {node: peer0-org3}
+        labels: {node: peer0-org3, organisation: org3}
 
   - job_name: peer0_org4
     scheme: https
@@ -71,4 +72,4 @@ scrape_configs:
       key_file: certificates/org4/client.key
     static_configs:
       - targets: ["localhost:9447"]
-        labels: {node: peer0-org4}
+        labels: {node: peer0-org4, organisation: org4}

@@ -31,8 +31,9 @@ const FABRIC_DASHBOARDS: [&str; 17] = [
 ];
 
 /// Words of PromQL, and the metrics that Prometheus makes itself.
-const NOT_OURS: [&str; 10] =
-    ["up", "ALERTS", "offset", "sum", "count", "max", "min", "and", "or", "unless"];
+const NOT_OURS: [&str; 12] = [
+    "up", "ALERTS", "offset", "sum", "count", "max", "min", "group", "topk", "and", "or", "unless",
+];
 
 #[test]
 fn the_names_of_fabrics_dashboards_are_exported() {
@@ -69,6 +70,25 @@ fn each_alert_has_a_case_and_links_to_its_section_of_the_runbook() {
 }
 
 #[test]
+fn at_most_ten_alerts_page() {
+    let rules = rules();
+    let has =
+        |rule: &str, severity: &str| rule.contains(&format!("labels: {{severity: {severity}}}"));
+    for (name, rule) in &rules {
+        assert!(has(rule, "critical") != has(rule, "warning"), "{name} has no known severity");
+    }
+    let pages = rules.iter().filter(|(_, rule)| has(rule, "critical")).count();
+    assert!((1..=10).contains(&pages), "{pages} alerts are critical");
+}
+
+#[test]
+fn an_alert_names_its_channel_in_words() {
+    for (name, rule) in rules().iter().filter(|(_, rule)| rule.contains("$labels.channel")) {
+        assert!(rule.contains("carecord_channel_info{channel=%q}"), "{name}");
+    }
+}
+
+#[test]
 fn no_alert_comes_only_when_a_short_trouble_is_over() {
     let minutes = |text: &str| {
         let (number, unit) = text.split_at(text.find(['m', 'h']).expect("minutes or hours"));
@@ -97,7 +117,7 @@ fn the_alerts_go_off_as_their_tests_say() {
         |arguments: &[&str]| Command::new("promtool").args(arguments).current_dir(&folder).output();
     // Only the syntax: the certificates that the scrape file names are the reader's own.
     let config: &[&str] = &["check", "config", "--syntax-only", "prometheus.yml"];
-    for arguments in [config, &["test", "rules", "alerts.test.yml"]] {
+    for arguments in [config, &["test", "rules", "alerts.test.yml", "alerts.days.test.yml"]] {
         let output = promtool(arguments).expect("`make test` fetches promtool");
         let text =
             String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
@@ -105,7 +125,7 @@ fn the_alerts_go_off_as_their_tests_say() {
     }
 }
 
-/// The names under which nodes and services register metrics, also those that have no series yet.
+/// The names under which nodes and services register metrics, also those that have no series yet, and those that rules record.
 fn registered() -> BTreeSet<String> {
     let registry = Registry::new();
     PeerMetrics::new(registry.clone());
@@ -117,6 +137,7 @@ fn registered() -> BTreeSet<String> {
     carecord_monitoring::VaultMetrics::replicas_behind(&registry);
     PeerMetrics::homes_lagging(&registry);
     AvailabilityMetrics::new(&registry);
+    AvailabilityMetrics::channel_info(&registry);
     BackupMetrics::new(&registry);
     LogDamageMetrics::new(&registry);
     ServiceMetrics::new(&registry);
@@ -126,6 +147,9 @@ fn registered() -> BTreeSet<String> {
     registry.tell_disk(Path::new("."));
     registry.tell_build("", "", "");
     names.extend(registry.names());
+    let rules = read("prometheus/alerts.yml");
+    let recorded = rules.lines().filter_map(|line| line.trim().strip_prefix("- record: "));
+    names.extend(recorded.map(str::to_owned));
     names
 }
 
@@ -145,7 +169,7 @@ fn words(expression: &str) -> Vec<String> {
     let mut rest = without_selectors(expression);
     while let Some(start) = rest.find(|c: char| c.is_ascii_alphanumeric() || c == '_') {
         let tail = rest.split_off(start);
-        let end = tail.find(|c: char| !(c.is_ascii_alphanumeric() || c == '_'));
+        let end = tail.find(|c: char| !(c.is_ascii_alphanumeric() || c == '_' || c == ':'));
         let (word, after) = tail.split_at(end.unwrap_or(tail.len()));
         let after = after.trim_start();
         let is_number = word.starts_with(|c: char| c.is_ascii_digit());
@@ -212,7 +236,9 @@ fn collect(value: &Value, expressions: &mut Vec<String>) {
 fn rules() -> Vec<(String, String)> {
     let text = read("prometheus/alerts.yml");
     let rules = text.split("- alert: ").skip(1).filter_map(|rule| rule.split_once('\n'));
-    rules.map(|(name, rule)| (name.to_owned(), rule.to_owned())).collect()
+    // A blank line ends a rule.
+    let lines = |rule: &str| format!("{}\n", rule.split("\n\n").next().unwrap_or_default());
+    rules.map(|(name, rule)| (name.to_owned(), lines(rule))).collect()
 }
 
 /// What follows `expr:`, on its line or, folded, on the deeper lines below.

@@ -48,8 +48,19 @@ const WITNESSES: [&str; 2] = ["insurer", "research"];
 const CREATE_HOME: &str = "carecord home create HospitalA --witness Insurer,Research";
 const ACCEPT_HOME: &str =
     "until carecord home accept HospitalA --witness Insurer,Research; do sleep 1; done";
-const HOME_AVAILABLE: &str = r#"carecord_records_available{channel!="care"} == 1"#;
-const HOME_ALERT: &str = r#"ALERTS{alertstate="firing",alertname="CarecordRecordsUnavailable",severity="critical",channel!="care"}"#;
+const CREATE_CIRCLE: &str = "carecord circle create HospitalA --out HospitalA.circle";
+const JOIN_CIRCLE: &str = "carecord circle join HospitalA.circle";
+/// Has a result when the first hospital's three channels work, and have their descriptions.
+const ALL_AVAILABLE: &str = r#"count(carecord_records_available == 1 and on (channel) carecord_channel_info{description=~"the main channel care|the home channel of HospitalA|the circle of (HospitalA and Insurer|Insurer and HospitalA)"}) == 3"#;
+const CLAIMS_ALERT: &str = r#"ALERTS{alertstate="firing",alertname="CarecordClaimsUnavailable"}"#;
+const PAGES: &str = r#"ALERTS{alertstate="firing",severity="critical"}"#;
+
+/// Faults with a home channel and a circle, and whether each pages the first hospital. All of them stop the circle.
+const FAULTS_OF_SEVERAL_CHANNELS: [(&str, Cause, bool); 3] = [
+    ("the insurer's outage", Cause::Partition("insurer"), false),
+    ("both witnesses of a home channel", Cause::Commands(&WITNESSES, PEER), true),
+    ("a partition of the hospital", Cause::Partition("hospital-a"), true),
+];
 
 enum Cause {
     /// The commands that cause and repair the fault on each of these hosts.
@@ -87,12 +98,12 @@ const FAULTS: [(&str, Cause, &[&str]); 9] = [
     (
         "portal and sync",
         Cause::Commands(&["hospital-a"], (KILL_SERVICES, START_SERVICES)),
-        &["hospital-a ServiceDown portal-HospitalA", "hospital-a ServiceDown sync-EHR"],
+        &["hospital-a ServiceDown"],
     ),
     (
         "a failing sync",
         Cause::Commands(&["hospital-a"], ("mv ~/patients.csv ~/lost", "mv ~/lost ~/patients.csv")),
-        &["hospital-a ServiceUnhealthy sync-EHR"],
+        &["hospital-a ServiceUnhealthy"],
     ),
     (
         "a partition",
@@ -156,7 +167,9 @@ pub(super) async fn watch(context: &Context) -> Outcome<Vec<(String, bool)>> {
         consortium.set(cause, false).await?;
         let is_resolved = consortium.reaches(&BTreeSet::new()).await?;
         let fired = consortium.fired(Some(begun)).await?;
-        let is_right = in_time && is_resolved && fired == expected;
+        let pages = consortium.pages(begun).await?;
+        let is_right =
+            in_time && is_resolved && fired == expected && pages.iter().all(|count| *count <= 1);
         let (mark, fired) = (if is_right { "" } else { " (WRONG)" }, Vec::from_iter(fired));
         seen.push((format!("on hosts, {what}{mark}: [{}]", fired.join(", ")), is_right));
     }
@@ -173,11 +186,14 @@ pub(super) async fn watch(context: &Context) -> Outcome<Vec<(String, bool)>> {
             seen.push((format!("the dashboard's {query} gives no data (WRONG)"), false));
         }
     }
-    let is_paged = consortium.pages_without_witnesses().await?;
-    seen.push((
-        format!("on hosts, both witnesses of a home channel: critical alert {is_paged}"),
-        is_paged,
-    ));
+    consortium.add_channels().await?;
+    for (what, cause, is_paged) in &FAULTS_OF_SEVERAL_CHANNELS {
+        let (pages, in_time) = consortium.pages_for(cause, *is_paged).await?;
+        let is_right =
+            in_time && pages[0] == usize::from(*is_paged) && pages.iter().all(|count| *count <= 1);
+        let mark = if is_right { "" } else { " (WRONG)" };
+        seen.push((format!("on hosts, {what}{mark}: pages at each host {pages:?}"), is_right));
+    }
     Ok(seen)
 }
 
@@ -199,23 +215,48 @@ impl Consortium {
         Ok(())
     }
 
-    /// Whether a hospital gets the critical alert for its home channel while both witnesses are down, and only then.
-    async fn pages_without_witnesses(&self) -> Outcome<bool> {
+    /// Gives the first hospital a home channel and a circle.
+    async fn add_channels(&self) -> Outcome<()> {
         let accepted = WITNESSES.map(|host| self.lab.run(host, ACCEPT_HOME));
         tokio::try_join!(self.lab.run(FOUNDERS[0], CREATE_HOME), try_join_all(accepted))?;
-        let mut is_right = self.hospital_has(HOME_AVAILABLE, true).await?
-            && self.hospital_has(HOME_ALERT, false).await?;
-        for is_down in [true, false] {
-            self.set(&Cause::Commands(&WITNESSES, PEER), is_down).await?;
-            is_right &= self.hospital_has(HOME_ALERT, is_down).await?;
-        }
-        Ok(is_right)
+        self.lab.run("insurer", CREATE_CIRCLE).await?;
+        self.lab.run(FOUNDERS[0], JOIN_CIRCLE).await.map(drop)
     }
 
-    /// Waits until `query` has a result, or has none, at the first hospital. Returns false after the timeout.
+    /// The pages of each host during a fault, and whether the first hospital's alerts came and went in time.
+    async fn pages_for(&self, cause: &Cause, is_paged: bool) -> Outcome<(Vec<usize>, bool)> {
+        let mut in_time = self.hospital_has(ALL_AVAILABLE, true).await?;
+        let begun = SystemTime::now();
+        self.set(cause, true).await?;
+        in_time &= self.hospital_has(CLAIMS_ALERT, true).await?;
+        in_time &= self.hospital_has(PAGES, is_paged).await?;
+        sleep(minutes(HOLD)).await;
+        self.set(cause, false).await?;
+        for server in &self.servers {
+            in_time &= Self::has(server, PAGES, false).await?;
+        }
+        in_time &= self.hospital_has(CLAIMS_ALERT, false).await?;
+        Ok((self.pages(begun).await?, in_time))
+    }
+
+    /// How many critical alerts have fired at each host since `begun`.
+    async fn pages(&self, begun: SystemTime) -> Outcome<Vec<usize>> {
+        let mut counts = Vec::new();
+        for server in &self.servers {
+            counts.push(server.since(begun, PAGES).await?.len());
+        }
+        Ok(counts)
+    }
+
+    /// Waits until `query` has a result, or has none, at the first hospital.
     async fn hospital_has(&self, query: &str, has_result: bool) -> Outcome<bool> {
+        Self::has(&self.servers[0], query, has_result).await
+    }
+
+    /// Returns false after the timeout.
+    async fn has(server: &Prometheus, query: &str, has_result: bool) -> Outcome<bool> {
         let begun = Instant::now();
-        while self.servers[0].now(query).await?.is_empty() == has_result {
+        while server.now(query).await?.is_empty() == has_result {
             if begun.elapsed() > TIMEOUT {
                 return Ok(false);
             }

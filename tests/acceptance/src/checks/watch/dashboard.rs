@@ -19,11 +19,12 @@ const PICTURE: &str = "dashboard.svg";
 const RATE: u64 = 50;
 const PATIENCE: Duration = Duration::from_secs(300);
 /// What a query measures, by the first of these words that it has: Grafana's unit, and what a working network can show.
-const UNITS: [(&str, &str, f64, f64); 7] = [
+const UNITS: [(&str, &str, f64, f64); 8] = [
     // The bound tells seconds from milliseconds. It is no limit on speed.
     ("histogram_quantile", "s", 1e-5, 60.0),
     ("/ 86400", "suffix: days", 1e-3, 366.0),
     (" / ", "percentunit", 0.0, 1.0),
+    ("_ratio", "percentunit", 0.0, 1.0),
     ("cpu_seconds_total", "percentunit", 0.0, 4.0),
     ("rate(", "ops", 0.0, 1e6),
     ("_bytes", "bytes", 1e6, 1e16),
