@@ -7,6 +7,7 @@ import { report, withOffice } from "./claims/support.js";
 const RELEASES = [
   { commit: "543fc2c", witness: "--witness HospitalB", books: "--books books", hasRandomIds: true },
   { commit: "145e6ad", witness: "", books: "", hasRandomIds: false },
+  { commit: "afdb3a80", witness: "", books: "", hasRandomIds: false },
 ];
 const [CLERK, MEMBER] = ["--plan plan --as insurer-clerk", "--patient member --plan plan"];
 const today = new Date().toISOString().slice(0, 10);

@@ -50,7 +50,7 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "claims-released",
         group: "claims",
-        goal: "Claims and plans that 0.1.0 (543fc2c) and 0.2.0 (145e6ad) stored are decided, corrected and paid to the cent. \
+        goal: "Claims and plans that 0.1.0 (543fc2c), 0.2.0 (145e6ad) and 0.4.0 (afdb3a80) stored are decided, corrected and paid to the cent. \
                Outside a circle this needs a named extra endorser",
         work: |context| Box::pin(released(context)),
     },
@@ -75,7 +75,7 @@ async fn exports(context: &Context) -> Outcome<Finding> {
 
 async fn released(context: &Context) -> Outcome<Finding> {
     let mut check = script::check(context, SCRIPTS, "claims-released");
-    for commit in ["543fc2c", "145e6ad"] {
+    for commit in ["543fc2c", "145e6ad", super::released::LATEST] {
         let program = super::released::any_build_of(commit).await?;
         check = check.env(&format!("CARECORD_BIN_{commit}"), program);
     }

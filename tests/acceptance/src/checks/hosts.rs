@@ -51,9 +51,15 @@ pub(super) const CHECKS: &[Check] = &[
         work: |it| Box::pin(upgrade::check(it, "hosts-upgrade-oldest", crate::checkout::RELEASED)),
     },
     Check {
-        name: "hosts-upgrade-latest",
+        name: "hosts-upgrade-030",
         group: "hosts",
         goal: "The same from 0.3.0 (6a5fa75)",
+        work: |it| Box::pin(upgrade::check(it, "hosts-upgrade-030", super::released::V030)),
+    },
+    Check {
+        name: "hosts-upgrade-latest",
+        group: "hosts",
+        goal: "The same from 0.4.0 (afdb3a80)",
         work: |it| Box::pin(upgrade::check(it, "hosts-upgrade-latest", super::released::LATEST)),
     },
     Check {

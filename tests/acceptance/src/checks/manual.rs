@@ -8,6 +8,7 @@ use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 use carecord_manual::{Report, Repository, links, reference, usage};
 
+use super::released::{LATEST, V030};
 use crate::suite::sources;
 use crate::{Check, Finding};
 
@@ -45,8 +46,8 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "released-recipes",
         group: "promises",
-        goal: "The shell recipes in the manual of 0.3.0 (6a5fa75) run as written with this program",
-        work: |context| Box::pin(recipes::run_released(context, super::released::LATEST)),
+        goal: "The shell recipes in the manuals of 0.3.0 (6a5fa75) and 0.4.0 (afdb3a80) run as written with this program",
+        work: |context| Box::pin(recipes::run_released(context, &[V030, LATEST])),
     },
 ];
 

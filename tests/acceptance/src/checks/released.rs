@@ -16,8 +16,10 @@ use crate::{Check, Context, Finding};
 
 /// The first release with commands for hosts, 0.2.0.
 pub(super) const PREVIOUS: &str = "145e6ad";
-/// The latest release, 0.3.0.
-pub(super) const LATEST: &str = "6a5fa75";
+/// Release 0.3.0.
+pub(super) const V030: &str = "6a5fa75";
+/// The latest release, 0.4.0.
+pub(super) const LATEST: &str = "afdb3a80";
 /// Names a program of the release to compare with, built with the same profile as the one under test.
 pub(super) const BASELINE_VARIABLE: &str = "CARECORD_BASELINE_BIN";
 const ROUNDS: usize = 5;

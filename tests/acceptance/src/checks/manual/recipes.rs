@@ -53,18 +53,23 @@ pub(super) async fn run(context: &Context) -> Outcome<Finding> {
 }
 
 /// Runs the manual of a release. A shortened run skips the pages whose recipes `manual-recipes` runs in the same form.
-pub(super) async fn run_released(context: &Context, commit: &str) -> Outcome<Finding> {
-    let checkout = checkout::clone(context, commit).await?;
-    let released = recipes_in(&Repository::open(&checkout).map_err(short)?)?;
+pub(super) async fn run_released(context: &Context, commits: &[&str]) -> Outcome<Finding> {
     let current = recipes_in(&repository()?)?;
     let current = Vec::from_iter(chains(&current).iter().map(|chain| commands(chain)));
     let (mut tally, mut unchanged) = (Tally::default(), 0);
-    for chain in chains(&released) {
-        let pages = chain.iter().filter(|page| page.has_work()).count();
-        if context.scale < 1.0 && current.contains(&commands(&chain)) {
-            unchanged += pages;
-        } else if pages > 0 {
-            run_chain(context, &checkout, &chain, &mut tally).await?;
+    for commit in commits {
+        let checkout = checkout::clone(context, commit).await?;
+        let released = recipes_in(&Repository::open(&checkout).map_err(short)?)?;
+        // Two releases have pages of the same name.
+        let work = context.work.join(commit);
+        let context = Context { work, reports: context.reports.join(commit), ..context.clone() };
+        for chain in chains(&released) {
+            let pages = chain.iter().filter(|page| page.has_work()).count();
+            if context.scale < 1.0 && current.contains(&commands(&chain)) {
+                unchanged += pages;
+            } else if pages > 0 {
+                run_chain(&context, &checkout, &chain, &mut tally).await?;
+            }
         }
     }
     let Tally { pages, blocks, problems } = tally;
