@@ -45,6 +45,8 @@ pub(super) struct Observer {
     /// Since when the peer's own connections have not shown that it has the newest block.
     unconfirmed_since: Option<Instant>,
     failed: Option<Failed>,
+    /// The ledger's height before the last probe, if that was paid for and has failed.
+    refundable_at: Option<u64>,
     /// The probes that may have reached the ledger, until the exporter has counted them.
     pub(super) uncounted: u64,
 }
@@ -54,6 +56,10 @@ impl OwnPeer {
         let channel = self.peer.upgrade().and_then(|peer| peer.channel(channel));
         let results = channel.map(|channel| channel.results()).unwrap_or_default();
         Evidence { last_commit: results.last_commit, doubted_since: results.unanswered_since }
+    }
+
+    fn height(&self, channel: &str) -> Option<u64> {
+        Some(self.peer.upgrade()?.channel(channel)?.ledger().height())
     }
 
     async fn has_newest_block(&self, channel: &str) -> bool {
@@ -71,6 +77,7 @@ impl Observer {
             schedule: Schedule::new(Instant::now()),
             unconfirmed_since: None,
             failed: None,
+            refundable_at: None,
             uncounted: 0,
         }
     }
@@ -91,6 +98,13 @@ impl Observer {
     pub(super) async fn observe(&mut self, own: &OwnPeer, gateway: &Gateway, peers: u32) {
         if own.has_newest_block(&self.channel).await {
             self.unconfirmed_since = None;
+            if self
+                .refundable_at
+                .take()
+                .is_some_and(|height| own.height(&self.channel) == Some(height))
+            {
+                self.schedule.refund(peers);
+            }
         } else {
             self.unconfirmed_since.get_or_insert_with(Instant::now);
         }
@@ -98,7 +112,7 @@ impl Observer {
         // A busy peer can lack the newest block all the time.
         self.unconfirmed_since =
             self.unconfirmed_since.filter(|since| evidence.last_commit < Some(*since));
-        // A probe that the gateway never saw has left no doubt there, and a failed one is repeated at once.
+        // A probe that the gateway never saw has left no doubt there.
         let failed_since = self.failure(own).map(|failed| failed.at);
         let doubts = [evidence.doubted_since, self.unconfirmed_since, failed_since];
         evidence.doubted_since = doubts.into_iter().flatten().min();
@@ -106,9 +120,11 @@ impl Observer {
             return;
         }
         let at = Instant::now();
+        let height = own.height(&self.channel);
         let (may_be_ordered, outcome) = Box::pin(probe(gateway, &self.channel)).await;
         if may_be_ordered {
             self.schedule.spend(peers, at);
+            self.refundable_at = height.filter(|_| outcome.is_err());
             self.uncounted += 1;
         }
         let at = failed_since.unwrap_or(at);

@@ -47,6 +47,11 @@ impl Schedule {
     pub(super) fn spend(&mut self, peers: u32, now: Instant) {
         self.full_at = self.full_at.max(now) + interval(peers);
     }
+
+    /// Takes back the payment for a probe that is known not to have reached it.
+    pub(super) fn refund(&mut self, peers: u32) {
+        self.full_at = self.full_at.checked_sub(interval(peers)).unwrap_or(self.begun);
+    }
 }
 
 /// The time in which one peer earns a probe.
@@ -103,6 +108,19 @@ mod tests {
         for commits in [true, false] {
             let count = probes(1, commits, failing);
             assert!((1_000..=1_000 + PROBES_SAVED).contains(&count), "{count}");
+        }
+    }
+
+    #[test]
+    fn probes_that_nobody_orders_do_not_delay_the_one_that_finds_the_recovery() {
+        let mut now = Instant::now();
+        let mut schedule = Schedule::new(now);
+        let evidence = Evidence { last_commit: None, doubted_since: Some(now) };
+        for _ in 0..100 {
+            now += OVERDUE;
+            assert!(schedule.is_due(evidence, 3, now));
+            schedule.spend(3, now);
+            schedule.refund(3);
         }
     }
 

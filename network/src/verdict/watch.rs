@@ -15,7 +15,6 @@ use super::availability::{Availability, Channel};
 use super::results::{Observer, OwnPeer, STEPS};
 use super::{clock, finish_restore, probe};
 use crate::backup::unfinished;
-use crate::error::Outcome;
 use crate::node::background::spawn;
 use crate::node::config::NodeConfig;
 use crate::renewal::automatic::{directory_of, in_session};
@@ -62,7 +61,7 @@ pub(crate) fn start(
         loop {
             std::thread::sleep(PAUSE);
             let judged = in_session(dir.root(), async |session| exporter.rounds(session).await);
-            if let Err(failure) = judged.flatten() {
+            if let Err(failure) = judged {
                 tracing::warn!(code = failure.code(), "cannot judge whether records are available");
                 exporter.export_ignorance();
             }
@@ -72,15 +71,16 @@ pub(crate) fn start(
 
 impl Exporter {
     /// Ends early when a node does not serve, because the connection to it may be dead.
-    async fn rounds(&mut self, session: &Session) -> Outcome<()> {
+    async fn rounds(&mut self, session: &Session) {
         let own = session.file().name_of(&self.msp_id).ok();
-        let reader = session.file().reader(own.unwrap_or_default())?;
-        let gateway = session.gateway(reader, Some(&self.node))?;
+        // Without these keys no node is found to serve either, which decides the verdict.
+        let reader = session.file().reader(own.unwrap_or_default());
+        let gateway = reader.and_then(|user| session.gateway(user, Some(&self.node))).ok();
         for round in 1..=ROUNDS_PER_SESSION {
-            let mut verdicts = self.judge(session, &gateway, own).await;
+            let mut verdicts = self.judge(session, gateway.as_ref(), own).await;
             if verdicts.iter().any(|it| !it.available && !self.unavailable.contains(&it.channel)) {
                 tokio::time::sleep(ELECTION).await;
-                verdicts = self.judge(session, &gateway, own).await;
+                verdicts = self.judge(session, gateway.as_ref(), own).await;
             }
             self.export(&verdicts);
             if round == 1 {
@@ -93,18 +93,17 @@ impl Exporter {
                 tracing::info!("the restore is finished");
             }
             if round == ROUNDS_PER_SESSION || verdicts.iter().any(|it| !it.down.is_empty()) {
-                break;
+                return;
             }
             tokio::time::sleep(PAUSE).await;
         }
-        Ok(())
     }
 
     /// The availability of each channel that the organisation `own` uses and has a node on.
     async fn judge(
         &mut self,
         session: &Session,
-        gateway: &Gateway,
+        gateway: Option<&Gateway>,
         own: Option<&str>,
     ) -> Vec<Availability> {
         let mut channels = probe::channels(session).await;
@@ -122,7 +121,12 @@ impl Exporter {
     }
 
     /// Looks at the results of each channel. A probe would tell nothing new while nodes that it needs are down.
-    async fn observe(&mut self, channels: &[Channel], gateway: &Gateway, own: Option<&str>) {
+    async fn observe(
+        &mut self,
+        channels: &[Channel],
+        gateway: Option<&Gateway>,
+        own: Option<&str>,
+    ) {
         let by_name = BTreeMap::from_iter(channels.iter().map(|channel| (&channel.name, channel)));
         self.observers.retain(|name, _| by_name.contains_key(name));
         for &name in by_name.keys() {
@@ -132,7 +136,10 @@ impl Exporter {
         let node = &self.node;
         let observe = async |(name, observer): (&String, &mut Observer)| {
             let channel = by_name[name];
-            if channel.judge(own).opens && channel.is_served_by(node) {
+            if let Some(gateway) = gateway
+                && channel.judge(own).opens
+                && channel.is_served_by(node)
+            {
                 observer.observe(own_peer, gateway, channel.users_peers()).await;
             } else {
                 observer.excuse();
