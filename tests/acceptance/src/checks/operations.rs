@@ -34,6 +34,14 @@ pub(super) const CHECKS: &[Check] = &[
         work: |it| Box::pin(nemesis::planted::check(it)),
     },
     Check {
+        name: "stuck-nodes",
+        group: "operations",
+        goal: "A leader with a stalled disk steps aside and returns by itself. Failing transactions decide the verdict although \
+               enough nodes are up. A stuck peer fails its liveness check and stops its watchdog pings, and a lost quorum \
+               restarts nobody",
+        work: |context| Box::pin(deployment::with_node(context, "stuck-nodes")),
+    },
+    Check {
         name: "third-orderer",
         group: "operations",
         goal: "A new circle also gets the orderer of a member's second host, and works while any one of its three is down",

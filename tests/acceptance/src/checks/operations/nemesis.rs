@@ -1,7 +1,7 @@
 //! A Jepsen-style test: a seeded load runs on five hosts while one host after another is harmed.
 //!
 //! The seed fixes the faults and the choice of operations, but not their timing. `CARECORD_SEED` names the first seed, and
-//! `CARECORD_FAULTS` the number of faults for each.
+//! `CARECORD_FAULTS` the number of faults for each. `CARECORD_KIND` allows only one kind of fault, such as `WrongClock`.
 
 mod cluster;
 mod faults;
@@ -14,7 +14,8 @@ use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use carecord::error::Outcome;
+use carecord::codes::Code;
+use carecord::error::{Failure, Outcome};
 use futures::StreamExt;
 use rand::rngs::StdRng;
 use rand::seq::SliceRandom;
@@ -25,13 +26,14 @@ use crate::program::Program;
 use crate::run::{child, cores};
 use crate::{Context, Finding, lab};
 use cluster::Cluster;
-use faults::{KINDS, Nemesis};
+use faults::{KINDS, Kind, Nemesis};
 use history::History;
 use verdicts::Probes;
 
 const NAME: &str = "nemesis";
 const SEED_VARIABLE: &str = "CARECORD_SEED";
 const FAULTS_VARIABLE: &str = "CARECORD_FAULTS";
+const KIND_VARIABLE: &str = "CARECORD_KIND";
 const SEEDS: usize = 20;
 /// Seeds run side by side, because each mostly waits for elections and timeouts.
 const SEEDS_PER_CORE: usize = 2;
@@ -39,6 +41,14 @@ const SEED_TIMEOUT: Duration = Duration::from_secs(3_600);
 const FAULTS_PER_SEED: usize = 25;
 /// Milliseconds from a host's return to the next fault.
 const REST_MS: std::ops::Range<u64> = 2_000..5_000;
+
+/// The faults of one run.
+#[derive(Clone, Copy)]
+struct Plan {
+    seed: u64,
+    faults: usize,
+    kinds: &'static [Kind],
+}
 
 #[derive(Default, Serialize, Deserialize)]
 struct Tally {
@@ -49,8 +59,8 @@ struct Tally {
 }
 
 impl Tally {
-    async fn add_run(&mut self, cluster: &Cluster, seed: u64, faults: usize) {
-        if let Err(failure) = Box::pin(run(cluster, seed, faults, self)).await {
+    async fn add_run(&mut self, cluster: &Cluster, plan: Plan) {
+        if let Err(failure) = Box::pin(run(cluster, plan, self)).await {
             self.violations.push(failure.placed_cause());
         }
     }
@@ -113,9 +123,17 @@ async fn in_own_process(context: &Context, seed: u64, faults: usize) -> Outcome<
     child::run(runner, &context, NAME, SEED_TIMEOUT).await
 }
 
+fn kinds() -> Outcome<&'static [Kind]> {
+    let Ok(name) = std::env::var(KIND_VARIABLE) else { return Ok(&KINDS) };
+    let found = KINDS.iter().find(|kind| format!("{kind:?}") == name);
+    let unknown =
+        || Failure::new(Code::Argument, format!("the kinds are {KINDS:?}")).at(KIND_VARIABLE);
+    found.map(std::slice::from_ref).ok_or_else(unknown)
+}
+
 async fn one_seed(context: &Context, seed: u64, faults: usize) -> Outcome<Finding> {
     let (cluster, mut tally) = (Cluster::up(context).await?, Tally::default());
-    tally.add_run(&cluster, seed, faults).await;
+    tally.add_run(&cluster, Plan { seed, faults, kinds: kinds()? }).await;
     if !tally.violations.is_empty() {
         let kept = context.reports.join(format!("nemesis-{seed}"));
         cluster.keep_logs(&kept).await?;
@@ -127,16 +145,16 @@ async fn one_seed(context: &Context, seed: u64, faults: usize) -> Outcome<Findin
     Ok(tally.finding(1))
 }
 
-async fn run(cluster: &Cluster, seed: u64, faults: usize, tally: &mut Tally) -> Outcome<()> {
+async fn run(cluster: &Cluster, plan: Plan, tally: &mut Tally) -> Outcome<()> {
     Box::pin(cluster.found()).await?;
     let (probes, history, is_over) =
         (Probes::store(cluster).await?, RefCell::new(History::default()), Cell::new(false));
     let harming = async {
-        let harmed = Box::pin(harm(cluster, &probes, (seed, faults), tally)).await;
+        let harmed = Box::pin(harm(cluster, &probes, plan, tally)).await;
         is_over.set(true);
         harmed
     };
-    let (harmed, ()) = tokio::join!(harming, load::run(cluster, &history, seed, &is_over));
+    let (harmed, ()) = tokio::join!(harming, load::run(cluster, &history, plan.seed, &is_over));
     harmed?;
     let history = history.into_inner();
     history.acknowledged.iter().for_each(|(kind, count)| {
@@ -151,21 +169,21 @@ async fn run(cluster: &Cluster, seed: u64, faults: usize, tally: &mut Tally) -> 
 async fn harm(
     cluster: &Cluster,
     probes: &Probes,
-    (seed, faults): (u64, usize),
+    Plan { seed, faults, kinds }: Plan,
     tally: &mut Tally,
 ) -> Outcome<()> {
     let (mut rng, mut round) = (StdRng::seed_from_u64(seed), Vec::new());
     let mut nemesis = Nemesis::new(cluster).await?;
     for _ in 0..faults {
         if round.is_empty() {
-            round = KINDS.to_vec();
+            round = kinds.to_vec();
             round.shuffle(&mut rng);
         }
         let Some(kind) = round.pop() else { break };
         tokio::time::sleep(Duration::from_millis(rng.random_range(REST_MS))).await;
         let fault = nemesis.begin(kind, &mut rng).await?;
         *tally.faults.entry(format!("{kind:?}")).or_default() += 1;
-        let disagreements = probes.compare(cluster).await;
+        let disagreements = probes.compare(cluster, fault.grace()).await;
         tally.verdicts += probes.len();
         tally
             .violations

@@ -1,6 +1,6 @@
 //! Five hosts with two home channels, a circle and their users. Each host has a small disk of its own that can be filled.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 use carecord::state::replace_file;
+use carecord_harness::clock;
 use futures::future::{join_all, try_join_all};
 use serde_json::Value;
 use tokio::sync::{RwLock, RwLockReadGuard};
@@ -33,11 +34,17 @@ pub(super) const HOMES: [(&str, &str, [&str; 2]); 2] =
     [(A, "research", [INSURER, "clinic"]), (B, "clinic", ["research", INSURER])];
 pub(super) const ROOMY: &str = "size=4096G";
 const STEPS: &str = "tests/acceptance/src/checks/operations/nemesis/steps.sh";
+const STALL_SOURCE: &str = "tests/acceptance/checks/stall.c";
+/// The preloaded libraries and each host's clock, in the directory that all hosts share.
+const INSTRUMENTS: &str = ".instruments";
 const PATIENCE: Duration = Duration::from_secs(180);
 
 pub(super) struct Cluster {
     lab: RwLock<Lab>,
     begun: Instant,
+    instruments: PathBuf,
+    /// Whether the load rests.
+    pub(super) is_silent: Cell<bool>,
     /// The planted fault that is switched on, if the program has any.
     planted: &'static str,
     /// Every step with its outcome, for whoever examines a violation.
@@ -61,12 +68,36 @@ impl Cluster {
             )
             .await?;
         }
-        Ok(Self {
-            lab: RwLock::new(Lab::up(context).await?),
+        let lab = Lab::up(context).await?;
+        let instruments = lab.post().join(INSTRUMENTS);
+        std::fs::create_dir_all(&instruments)
+            .and_then(|()| clock::install(&instruments, 0))
+            .map_err(|error| Failure::file(&instruments, &error))?;
+        let files = [instruments.join("stall.so"), sources().join(STALL_SOURCE)];
+        Program::new("cc")
+            .args(["-shared", "-fPIC", "-O2", "-o"])
+            .args(files)
+            .succeed(PATIENCE)
+            .await?;
+        let cluster = Self {
+            lab: RwLock::new(lab),
             begun: Instant::now(),
+            instruments,
+            is_silent: Cell::new(false),
             planted: "",
             journal: RefCell::default(),
-        })
+        };
+        for (host, ..) in HOSTS {
+            cluster.set_clock(host, 0)?;
+        }
+        Ok(cluster)
+    }
+
+    /// Puts the clock of all processes of a host `offset_s` ahead.
+    pub(super) fn set_clock(&self, host: &str, offset_s: i64) -> Outcome<()> {
+        self.note(format!("the clock of {host} is {offset_s} s ahead"));
+        let file = self.instruments.join(format!("{host}.clock"));
+        clock::set(&file, offset_s).map_err(|error| Failure::file(&file, &error))
     }
 
     /// From the next start on, the hosts run this program, with this planted fault switched on.
@@ -157,7 +188,7 @@ impl Cluster {
     pub(super) async fn attempt(&self, host: &str, step: &str) -> Outcome<Said> {
         let (script, begun) = (
             format!(
-                "export PLANTED={}; . '{}'; {step}",
+                "export PLANTED={}; . '{}'; instrument /mnt/{INSTRUMENTS} {host}; {step}",
                 self.planted,
                 sources().join(STEPS).display()
             ),

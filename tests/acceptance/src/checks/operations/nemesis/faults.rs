@@ -2,6 +2,7 @@
 
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use carecord::error::{Failure, Outcome};
 use rand::Rng;
@@ -20,9 +21,12 @@ pub(super) enum Kind {
     Damage,
     FullDisk,
     ReplaceWitness,
+    StalledDisk,
+    WrongClock,
+    Silence,
 }
 
-pub(super) const KINDS: [Kind; 7] = [
+pub(super) const KINDS: [Kind; 10] = [
     Kind::Kill,
     Kind::Partition,
     Kind::Pause,
@@ -30,7 +34,22 @@ pub(super) const KINDS: [Kind; 7] = [
     Kind::Damage,
     Kind::FullDisk,
     Kind::ReplaceWitness,
+    Kind::StalledDisk,
+    Kind::WrongClock,
+    Kind::Silence,
 ];
+/// How long verdict and patient may differ after a fault has begun. An election takes some of it, and so does a client's timeout.
+const GRACE: Duration = Duration::from_secs(20);
+/// A node gives its disk 20 seconds, and tries it every five.
+const STALL_GRACE: Duration = Duration::from_secs(30);
+/// Seconds before the verdicts are compared. Some stalls end before the nodes restart, and some after.
+const STALL_S: std::ops::Range<u64> = 5..45;
+/// Seconds without a client. That is longer than idle streams and quiet ledgers wait.
+const SILENCE_S: std::ops::Range<u64> = 25..75;
+/// Seconds by which a clock is ahead. Nodes accept a difference of 15 minutes.
+const CLOCK_OFFSETS_S: [i64; 7] = [120, -120, 1_200, -1_200, 86_400, -86_400, 30 * 86_400];
+/// Seconds for which the load meets a wrong clock before the verdicts are compared.
+const WRONG_CLOCK_S: std::ops::Range<u64> = 5..20;
 const FILL_ATTEMPTS: usize = 30;
 /// What a byte can be changed in, below a host's `nodes`.
 const DAMAGEABLE: [&str; 3] =
@@ -43,6 +62,12 @@ pub(super) struct Fault {
     kind: Kind,
     host: &'static str,
     comeback: String,
+}
+
+impl Fault {
+    pub(super) fn grace(&self) -> Duration {
+        if matches!(self.kind, Kind::StalledDisk) { STALL_GRACE } else { GRACE }
+    }
 }
 
 pub(super) struct Nemesis<'a> {
@@ -90,6 +115,22 @@ impl<'a> Nemesis<'a> {
             Kind::ReplaceWitness => {
                 self.replace_witness(choice % HOMES.len()).await.map(|()| "true".to_owned())?
             }
+            Kind::StalledDisk => {
+                cluster.run(host, "stall_disk").await?;
+                last(rng.random_range(STALL_S)).await;
+                "end_stall".to_owned()
+            }
+            Kind::WrongClock => {
+                let offset_s = CLOCK_OFFSETS_S[choice % CLOCK_OFFSETS_S.len()];
+                cluster.set_clock(host, offset_s)?;
+                last(rng.random_range(WRONG_CLOCK_S)).await;
+                "true".to_owned()
+            }
+            Kind::Silence => {
+                cluster.is_silent.set(true);
+                last(rng.random_range(SILENCE_S)).await;
+                "true".to_owned()
+            }
         };
         Ok(Fault { kind, host, comeback })
     }
@@ -98,6 +139,8 @@ impl<'a> Nemesis<'a> {
         match kind {
             Kind::Partition => self.cluster.lab().await.set(host, Line::Whole),
             Kind::FullDisk => self.resize(host, ROOMY).await?,
+            Kind::WrongClock => self.cluster.set_clock(host, 0)?,
+            Kind::Silence => self.cluster.is_silent.set(false),
             _ => {}
         }
         self.cluster.run(host, comeback).await?;
@@ -169,6 +212,10 @@ impl<'a> Nemesis<'a> {
     async fn disk(&self, host: &str) -> PathBuf {
         self.cluster.lab().await.disk(host)
     }
+}
+
+async fn last(seconds: u64) {
+    tokio::time::sleep(Duration::from_secs(seconds)).await;
 }
 
 /// Changes the byte at this fraction of a file, and returns its offset.

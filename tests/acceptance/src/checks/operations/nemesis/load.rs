@@ -46,6 +46,9 @@ pub(super) async fn run(
 impl Client<'_> {
     async fn work(mut self, is_over: &Cell<bool>) {
         for number in (0..).take_while(|_| !is_over.get()) {
+            while self.cluster.is_silent.get() && !is_over.get() {
+                tokio::time::sleep(PAUSE).await;
+            }
             let (name, patient) =
                 (format!("{}-{number}", self.host), self.patients[self.rng.random_range(0..2)]);
             let (kind, acknowledged) = match self.rng.random_range(0..20) {

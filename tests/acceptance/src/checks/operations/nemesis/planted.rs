@@ -5,14 +5,14 @@ use std::path::PathBuf;
 use carecord::error::Outcome;
 
 use super::cluster::Cluster;
-use super::{KINDS, Tally};
+use super::{KINDS, Plan, Tally};
 use crate::checks::released::{any_build_of, patched_build};
 use crate::{Context, Finding, lab};
 
 const PATCH: &str = "tests/acceptance/src/checks/operations/nemesis/planted.patch";
 const BEFORE: &str = "6a5fa75";
-/// This seed restores a member of the circle, and pauses the other.
-const SEED: u64 = 0;
+/// This seed restores a member of the circle, and pauses the other. The planted faults need no stalled disk, wrong clock or silence.
+const PLAN: Plan = Plan { seed: 0, faults: 7, kinds: KINDS.split_at(7).0 };
 /// The value of `PLANTED` that switches each fault on, and words of the violation that it must cause.
 const FAULTS: [(&str, &str); 3] = [
     ("erasure-keeps-ciphertext", "has the ciphertext of an erased record"),
@@ -32,7 +32,7 @@ async fn catch(context: &Context, patched: PathBuf, before: PathBuf) -> Outcome<
     for (name, words, binary) in runs.into_iter().chain([(BEFORE, "opens_claim", before)]) {
         cluster.install(binary, name);
         let mut tally = Tally::default();
-        tally.add_run(&cluster, SEED, KINDS.len()).await;
+        tally.add_run(&cluster, PLAN).await;
         let found = tally.violations.iter().find(|it| it.contains(words));
         caught += usize::from(found.is_some());
         remarks.push(found.map_or_else(

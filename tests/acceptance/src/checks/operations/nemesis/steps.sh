@@ -2,6 +2,9 @@
 set -E
 trap 'echo "failed: $BASH_COMMAND" >&2' ERR
 
+# instrument DIRECTORY HOST: gives the host's processes a clock that can be set, and a disk that can stall.
+instrument() { export LD_PRELOAD="$1/clock.so $1/stall.so" CARECORD_CLOCK=$1/$2.clock CARECORD_STALL=$1/$2.stall; }
+
 # Repeats a step that waits for another host's.
 soon() {
   for _ in {1..120}; do "$@" 2>/dev/null && return; sleep 0.5; done
@@ -50,6 +53,9 @@ opens_claim() { client record open "$1" --as alice | grep -F "\"$2\"" >/dev/null
 # Faults, and what an operator does when the cause is gone.
 signal() { cat "$CARECORD_DIR"/nodes/*/pid | xargs -r -n 1 kill "-$1" || true; }
 start() { carecord network up --detach; }
+# The commands stand for the users' devices, whose disks work.
+stall_disk() { printf %s "$CARECORD_DIR/nodes" >"$CARECORD_STALL"; }
+end_stall() { rm "$CARECORD_STALL" && for node in "$CARECORD_DIR"/nodes/*; do soon carecord node health "${node##*/}"; done; }
 back_up() {
   echo "a made-up passphrase for a test" >passphrase
   carecord backup create --to "$1.backups" --passphrase-file passphrase

@@ -7,12 +7,12 @@ use futures::future::join_all;
 
 use super::cluster::{A, B, Cluster};
 
-/// How long the two may differ after a fault has begun. An election takes some of it, and so does a client's timeout.
-const GRACE: Duration = Duration::from_secs(20);
 /// Even if all nodes of its host hang.
 const STATUS_MAX: Duration = Duration::from_secs(90);
-/// Seconds after which a patient gives up.
+/// Seconds for which a patient tries in each round.
 const PATIENCE_S: u32 = 8;
+/// The same before a verdict that says yes counts as wrong. The command's own timeouts are shorter, so a slow machine decides nothing.
+const LAST_PATIENCE_S: u32 = 170;
 
 /// One record on each kind of channel, which the load leaves alone.
 pub(super) struct Probes(Vec<Probe>);
@@ -46,18 +46,16 @@ impl Probes {
     }
 
     /// The probes on which verdict and patient still differ when the grace period is over.
-    pub(super) async fn compare(&self, cluster: &Cluster) -> Vec<String> {
-        join_all([A, B].map(|host| self.compare_at(cluster, host))).await.concat()
+    pub(super) async fn compare(&self, cluster: &Cluster, grace: Duration) -> Vec<String> {
+        join_all([A, B].map(|host| self.compare_at(cluster, host, grace))).await.concat()
     }
 
-    async fn compare_at(&self, cluster: &Cluster, host: &str) -> Vec<String> {
+    async fn compare_at(&self, cluster: &Cluster, host: &str, grace: Duration) -> Vec<String> {
         let (begun, mut left) =
             (Instant::now(), Vec::from_iter(self.0.iter().filter(|it| it.host == host)));
         loop {
-            let is_last = begun.elapsed() > GRACE;
-            let opening = left.iter().map(async |it| {
-                cluster.run(host, &format!("PATIENCE={PATIENCE_S} {}", it.open)).await.is_ok()
-            });
+            let is_last = begun.elapsed() > grace;
+            let opening = left.iter().map(|probe| probe.opens(cluster, PATIENCE_S));
             let asked = Instant::now();
             let (status, opened) = tokio::join!(cluster.status(host), join_all(opening));
             if asked.elapsed() > STATUS_MAX {
@@ -83,15 +81,31 @@ impl Probes {
                     .filter(|(probe, opens)| is_available(probe) != *opens),
             );
             if differing.is_empty() || is_last {
-                let text = |(probe, opens): &(&Probe, bool)| {
-                    format!(
-                        "at {host}, the verdict on {} is {}, but opening says {opens}",
-                        probe.channel, !opens
-                    )
-                };
-                return differing.iter().map(text).collect();
+                return wrong_verdicts(cluster, differing).await;
             }
             left = differing.into_iter().map(|it| it.0).collect();
         }
     }
+}
+
+impl Probe {
+    async fn opens(&self, cluster: &Cluster, patience_s: u32) -> bool {
+        cluster.run(self.host, &format!("PATIENCE={patience_s} {}", self.open)).await.is_ok()
+    }
+}
+
+/// `differing` has each probe whose verdict says the opposite of whether it opened in time.
+async fn wrong_verdicts(cluster: &Cluster, differing: Vec<(&Probe, bool)>) -> Vec<String> {
+    let mut wrong = Vec::new();
+    for (probe, opens) in differing {
+        let was_only_slow = !opens && probe.opens(cluster, LAST_PATIENCE_S).await;
+        if !was_only_slow {
+            let Probe { host, channel, .. } = probe;
+            wrong.push(format!(
+                "at {host}, the verdict on {channel} is {}, but opening says {opens}",
+                !opens
+            ));
+        }
+    }
+    wrong
 }
