@@ -83,7 +83,7 @@ lint: setup
 	cargo fmt --all -- --check
 	cargo fmt --manifest-path tests/compat/fuzz/Cargo.toml -- --check
 	cargo tree --locked --manifest-path tests/compat/fuzz/Cargo.toml >/dev/null
-	shellcheck --external-sources --shell=bash scripts/{acceptance,couchdb,deb,image,insurers,javascript,kubernetes,profile-fits,python,released,rocksdb,semver,test-data}.sh .ci/run network/pack/debian/DEBIAN/p* tests/acceptance/checks/{.,deployment}/*.sh
+	shellcheck --external-sources --shell=bash scripts/{acceptance,couchdb,deb,image,insurers,javascript,kubernetes,profile-fits,python,released,rocksdb,semver,test-data}.sh .ci/run network/pack/debian/DEBIAN/p* tests/acceptance/checks/{.,deployment,soak}/*.sh
 	scripts/javascript.sh lint
 	scripts/python.sh lint
 	cargo clippy --workspace --all-targets --locked -- -D warnings

@@ -72,7 +72,7 @@ mod wiped_orderer;
 
 pub(super) use access_model::peer_if_asked;
 pub(super) use claims::clerk_if_asked;
-pub(super) use operations::patient_if_asked;
+pub(super) use operations::{listener_if_asked, patient_if_asked};
 
 const GROUPS: &[&[Check]] = &[
     fault_cases::CHECKS,

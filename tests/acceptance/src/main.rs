@@ -37,6 +37,7 @@ fn main() -> ExitCode {
     let child = writer::if_asked()
         .or_else(checks::peer_if_asked)
         .or_else(checks::clerk_if_asked)
+        .or_else(checks::listener_if_asked)
         .or_else(checks::patient_if_asked);
     child.unwrap_or_else(run::main)
 }

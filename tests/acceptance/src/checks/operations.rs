@@ -4,10 +4,12 @@ pub(super) mod deployment;
 mod nemesis;
 mod peer_failover;
 mod restore_drill;
+mod soak;
 
 use super::released::{LATEST, PREVIOUS};
 use crate::Check;
 pub(crate) use peer_failover::patient_if_asked;
+pub(crate) use soak::listener_if_asked;
 
 pub(super) const CHECKS: &[Check] = &[
     Check {
@@ -40,6 +42,26 @@ pub(super) const CHECKS: &[Check] = &[
                enough nodes are up. A stuck peer fails its liveness check and stops its watchdog pings, and a lost quorum \
                restarts nobody",
         work: |context| Box::pin(deployment::with_node(context, "stuck-nodes")),
+    },
+    Check {
+        name: "soak",
+        group: "operations",
+        goal: "A consortium with all its services and an open portal tab goes through a simulated month of quiet, trickling and \
+               busy periods. No process grows, disks grow only with the transactions, each block reaches each peer once, no \
+               critical alert fires, and a record is stored and opened at the end",
+        work: |context| Box::pin(soak::simulated(context)),
+    },
+    Check {
+        name: "soak-real-time",
+        group: "operations",
+        goal: "The same for two hours of real time, with no timer changed",
+        work: |context| Box::pin(soak::in_real_time(context)),
+    },
+    Check {
+        name: "soak-planted",
+        group: "operations",
+        goal: "`soak` catches each of three leaks that are planted in its processes, and the leak of 0.4.0 (afdb3a80)",
+        work: |context| Box::pin(soak::planted(context)),
     },
     Check {
         name: "third-orderer",

@@ -53,17 +53,28 @@ pub(super) async fn pkcs11(context: &Context) -> Outcome<Finding> {
 }
 
 async fn run(context: &Context, name: &str, arguments: &[&Path]) -> Outcome<Finding> {
+    let script = match in_namespaces(context, name, &format!("deployment/{name}.sh")).await {
+        Ok(script) => script,
+        Err(left_out) => return Ok(left_out),
+    };
+    let said = script.args(arguments).succeed(TIMEOUT).await?;
+    Ok(Finding::new(said.out.lines().last().unwrap_or_default(), said.ok))
+}
+
+/// The command for a script under `checks` that sources `common.sh`, or the finding of a machine that cannot run it.
+pub(super) async fn in_namespaces(
+    context: &Context,
+    name: &str,
+    script: &str,
+) -> Result<Program, Finding> {
     let probe = "unshare --pid --fork --mount-proc unshare --map-root-user true";
     if let Some(left_out) = namespace::refused("nested namespaces", probe).await {
-        return Ok(left_out);
+        return Err(left_out);
     }
-    let script = Program::new("unshare")
+    Ok(Program::new("unshare")
         .args(NAMESPACES)
-        .args([sources().join(format!("tests/acceptance/checks/deployment/{name}.sh"))])
-        .args(arguments)
+        .args([sources().join("tests/acceptance/checks").join(script)])
         .env("CARECORD_BIN", &context.binary)
         .env("WORK", context.work.join(name))
-        .without(&["CARECORD_OUTPUT"]);
-    let said = script.succeed(TIMEOUT).await?;
-    Ok(Finding::new(said.out.lines().last().unwrap_or_default(), said.ok))
+        .without(&["CARECORD_OUTPUT"]))
 }
