@@ -217,6 +217,7 @@ pub fn main() -> ExitCode {
             return ExitCode::from(Exit::Usage as u8);
         }
     };
+    crate::log_file::keep_bounded();
     let output = Output::new(arguments.output, arguments.quiet);
     match permitted.and_then(|()| host::around(host, output, || traced(arguments, output))) {
         // Only nodes log, and their last words are a line of that.

@@ -27,6 +27,7 @@ mod further_host;
 mod homes;
 mod hsm;
 mod import;
+mod log_file;
 pub mod members;
 pub mod membership;
 mod metrics_token;

@@ -20,7 +20,7 @@ use tokio::sync::{Semaphore, watch};
 use tonic::{Request, Status};
 
 use crate::{
-    chaincode::{Executor, Offload},
+    chaincode::{Executor, Offload, is_system},
     channel::Channel,
     config::SimulateOn,
     peer::Peer,
@@ -208,4 +208,13 @@ impl Refusal {
     pub(crate) fn filter(message: impl Into<String>) -> Self {
         Self { message: message.into(), is_final: false }
     }
+}
+
+/// A proposal's chaincode as a metric label. Callers can make up any number of names, and a series is never removed.
+fn chaincode_label<'a>(channel: Option<&Arc<Channel>>, name: &'a str) -> &'a str {
+    let is_defined = |channel: &Arc<Channel>| {
+        channel.definitions().known(name).is_some()
+            || matches!(channel.ledger().definition(name), Ok(Some(_)))
+    };
+    if is_system(name) || channel.is_some_and(is_defined) { name } else { "unknown" }
 }

@@ -228,9 +228,6 @@ fn options() -> Options {
     options.create_if_missing(true);
     options.set_db_write_buffer_size(MEMTABLE_BYTES);
     options.set_max_open_files(64);
-    options.set_keep_log_file_num(2);
-    options.set_max_log_file_size(1 << 20);
-    options.set_stats_dump_period_sec(0);
     options
 }
 

@@ -6,7 +6,7 @@ use carecord_channel::acl::PEER_PROPOSE;
 use carecord_msp::{Identity, MAX_INGRESS_IDENTITY_BYTES};
 use carecord_proto::{proposal::Opened, protos::SignedProposal};
 
-use super::Refusal;
+use super::{Refusal, chaincode_label};
 use crate::{acl, chaincode::is_system, channel::Channel, clock, peer::Peer};
 
 /// All checks before simulation; gives the creator, whose signature is good.
@@ -21,14 +21,15 @@ pub(super) fn check(
     let identity = check_creator(peer, channel, opened, signed)
         .inspect_err(|_| metrics.proposal_validation_failures.inc())?;
     let Some(channel) = channel else { return Ok(identity) };
-    let labels = [channel.id(), opened.chaincode.as_str()];
-    check_first(channel, opened)
-        .inspect_err(|_| metrics.duplicate_transaction_failures.with_label_values(&labels).inc())?;
+    let labels = || [channel.id(), chaincode_label(Some(channel), &opened.chaincode)];
+    check_first(channel, opened).inspect_err(|_| {
+        metrics.duplicate_transaction_failures.with_label_values(&labels()).inc()
+    })?;
     if !is_system(&opened.chaincode) {
         check_served(channel)?;
         acl::check_identity(&channel.bundle(), PEER_PROPOSE, &identity)
             .map_err(Refusal::last)
-            .inspect_err(|_| metrics.proposal_acl_failures.with_label_values(&labels).inc())?;
+            .inspect_err(|_| metrics.proposal_acl_failures.with_label_values(&labels()).inc())?;
     }
     Ok(identity)
 }

@@ -16,7 +16,7 @@ use carecord_proto::{
 };
 use futures::FutureExt;
 
-use super::{Purpose, failure, pace::processor_time};
+use super::{Purpose, chaincode_label, failure, pace::processor_time};
 use crate::{
     chaincode::{self, Call, Executed, Executor, System},
     channel::Channel,
@@ -93,13 +93,14 @@ fn done(
     let (channel_id, chaincode) =
         (proposal.opened.channel_id(), proposal.opened.chaincode.as_str());
     let metrics = &peer.config().metrics.endorser;
+    let label = chaincode_label(proposal.channel.as_ref(), chaincode);
     let simulated = simulated.and_then(|mut simulated| {
         let outgoing = simulated.outgoing.take();
         Ok((answer(peer, proposal, simulated)?, outgoing))
     });
     let (response, outgoing) = simulated.unwrap_or_else(|reason| {
         tracing::warn!(channel = channel_id, chaincode, reason, "proposal failed");
-        metrics.proposal_simulation_failures.with_label_values(&[channel_id, chaincode]).inc();
+        metrics.proposal_simulation_failures.with_label_values(&[channel_id, label]).inc();
         (failure(reason), None)
     });
     let good = response.response.as_ref().is_some_and(|response| response.status < 400);
@@ -113,7 +114,7 @@ fn done(
     }
     metrics
         .proposal_duration
-        .with_label_values(&[channel_id, chaincode, success])
+        .with_label_values(&[channel_id, label, success])
         .observe(started.elapsed().as_secs_f64());
     (response, outgoing)
 }

@@ -166,6 +166,21 @@ async fn a_range_of_too_many_bytes_is_refused_and_asked_of_no_other_peer() {
 }
 
 #[tokio::test]
+async fn chaincode_names_that_callers_make_up_get_no_series() {
+    let world = World::new(&["AMSP"]).await;
+    let client = world.client(0, 0);
+    for name in ["made-up-1", "made-up-2"] {
+        let (signed, _) = client.propose(name, &[b"get"]);
+        client.process(signed).await.expect("a failure is a response");
+        assert_eq!(peer_call(&client, name, &[b"get"]).await.status, 500);
+    }
+    let registry = &world.peers[0].config.metrics.registry;
+    assert!(!String::from_utf8_lossy(&registry.render()).contains("made-up"));
+    let failures = r#"endorser_proposal_simulation_failures{chaincode="unknown",channel="care"}"#;
+    assert_eq!(registry.value(failures), Some(2.0));
+}
+
+#[tokio::test]
 async fn what_the_peer_does_is_counted() {
     let world = World::new(&["AMSP"]).await;
     world.deploy("mischief", "OR('AMSP.peer')").await;

@@ -175,7 +175,7 @@ mod tests {
         let path = dir.path().join("custodian.key");
         let key = custodian_key(&path).unwrap();
         assert_eq!(custodian_key(&path).unwrap().public(), key.public());
-        assert_eq!(std::fs::metadata(&path).unwrap().permissions().mode() & 0o777, SECRET_MODE);
+        assert_eq!(std::fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
         std::fs::write(&path, [1; 31]).unwrap();
         assert!(matches!(custodian_key(&path), Err(Error::Damaged)), "no new key over a bad one");
     }

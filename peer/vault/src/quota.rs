@@ -62,8 +62,13 @@ impl Store {
     /// Forgets the counts of days that are over.
     pub(crate) fn forget_quotas(&self, now: i64) -> Result<(), crate::Error> {
         let mut batch = WriteBatch::default();
-        let today = now.div_euclid(DAY);
-        batch.delete_range(PREFIX.to_owned(), format!("{PREFIX}{:08}", today - 1));
+        let yesterday = format!("{PREFIX}{:08}", now.div_euclid(DAY) - 1);
+        self.each(PREFIX, |oldest, _| {
+            if oldest < yesterday.as_str() {
+                batch.delete_range(PREFIX, yesterday.as_str());
+            }
+            Ok(std::ops::ControlFlow::Break(()))
+        })?;
         self.write(batch)
     }
 }

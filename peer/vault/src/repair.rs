@@ -6,7 +6,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use carecord_comm::Presence;
 use carecord_health::ids::ContentId;
 use parking_lot::Mutex;
-use rocksdb::WriteBatch;
 use tokio::sync::Notify;
 use tonic::Status;
 
@@ -135,7 +134,7 @@ impl Inner {
             self.contents.try_writing()?;
         }
         if has_failed || self.store.recent_writes() == crate::store::Writes::Idle {
-            self.store.write(WriteBatch::default())?;
+            self.store.probe()?;
             self.suspects.has_store_failed.store(false, Ordering::Relaxed);
         }
         Ok(())

@@ -45,6 +45,8 @@ pub(crate) use pulse::Writes;
 
 /// Memory for writes not yet flushed; wraps are small and rare.
 const MEMTABLE_BYTES: usize = 1 << 20;
+/// A key outside of every table.
+const NO_ROW: &str = "-";
 
 /// What is done with each row: its key and value; says whether to go on.
 type Visit<'a> = dyn FnMut(&str, &[u8]) -> Result<ControlFlow<()>, Error> + 'a;
@@ -71,7 +73,6 @@ impl Store {
         options.set_write_buffer_size(MEMTABLE_BYTES);
         options.set_max_write_buffer_number(2);
         options.set_max_open_files(64);
-        options.set_keep_log_file_num(2);
         options.set_max_background_jobs(1);
         let store = Self {
             db: carecord_database::open(path, options, Vec::new(), Access::ReadWrite)?,
@@ -130,6 +131,10 @@ impl Store {
     }
 
     pub(crate) fn write(&self, batch: WriteBatch) -> Result<(), Error> {
+        // An empty batch would lengthen the write-ahead log without filling the memtable, so no flush would ever shorten it.
+        if batch.is_empty() {
+            return Ok(());
+        }
         let written = self.journal.keys_of(&batch);
         self.pulse.lock().begin(Instant::now());
         let outcome = self.db.write_synced(batch);
@@ -137,6 +142,13 @@ impl Store {
         outcome?;
         self.journal.append(written);
         Ok(())
+    }
+
+    /// Makes a synced write that changes no row.
+    pub(crate) fn probe(&self) -> Result<(), Error> {
+        let mut batch = WriteBatch::default();
+        batch.delete(NO_ROW);
+        self.write(batch)
     }
 
     /// What the recent synced writes show.
@@ -148,4 +160,32 @@ impl Store {
 /// Time values in rows.
 pub(crate) fn seconds(value: &[u8]) -> i64 {
     value.try_into().map_or(0, i64::from_be_bytes)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn log_bytes(directory: &Path) -> u64 {
+        let files = std::fs::read_dir(directory).unwrap().map(|entry| entry.unwrap().path());
+        let logs = files.filter(|path| path.extension().is_some_and(|ending| ending == "log"));
+        logs.map(|log| log.metadata().unwrap().len()).sum()
+    }
+
+    #[test]
+    fn days_without_requests_write_nothing_and_probes_count_towards_the_next_flush() {
+        let directory = tempfile::tempdir().unwrap();
+        let store = Store::open(directory.path(), 0).unwrap();
+        let before = log_bytes(directory.path());
+        for day in 1..10 {
+            store.forget(day * 86_400).unwrap();
+            store.forget_refusals(day * 86_400, |_| 0).unwrap();
+        }
+        assert_eq!(log_bytes(directory.path()), before);
+
+        store.db.flush().unwrap();
+        store.probe().unwrap();
+        let unflushed = store.db.property_int_value("rocksdb.num-entries-active-mem-table");
+        assert_eq!(unflushed.unwrap(), Some(1));
+    }
 }

@@ -23,6 +23,10 @@ use mark::{Mark, Marker};
 /// It also forgets the first and last keys of deleted files, which a purge relies on.
 const WHOLE_MANIFESTS: &str = "max_manifest_file_size=1;max_manifest_space_amp_pct=0";
 
+/// The size at which RocksDB begins a new diagnostic file `LOG`, and how many such files it keeps.
+const INFO_LOG_BYTES_MAX: usize = 1 << 20;
+const INFO_LOGS_MAX: usize = 2;
+
 /// How a database is used.
 #[derive(Debug, Clone, Copy)]
 pub enum Access<'a> {
@@ -128,6 +132,10 @@ pub fn open(
     // This mode silently stops at the first bad record. The check has shown that only an interrupted write can be one.
     options.set_wal_recovery_mode(DBRecoveryMode::PointInTime);
     options.set_paranoid_checks(true);
+    // By default RocksDB appends statistics to `LOG` every ten minutes, even when idle, and never shortens it.
+    options.set_stats_dump_period_sec(0);
+    options.set_max_log_file_size(INFO_LOG_BYTES_MAX);
+    options.set_keep_log_file_num(INFO_LOGS_MAX);
     let db = match access {
         Access::ReadWrite => {
             carecord_files::create_directory(directory).map_err(unreadable(directory))?;

@@ -255,3 +255,16 @@ fn an_interrupted_change_of_the_manifest_is_dropped() {
     drop(opened(directory.path(), Access::ReadWrite).unwrap());
     assert_eq!(rows(directory.path()).unwrap(), 2);
 }
+
+#[test]
+fn rocksdbs_diagnostic_files_do_not_add_up() {
+    let directory = TempDir::new().unwrap();
+    for _ in 0..5 {
+        opened(directory.path(), Access::ReadWrite).unwrap();
+    }
+    let names = fs::read_dir(directory.path()).unwrap().map(|entry| entry.unwrap().file_name());
+    assert!(names.filter(|name| name.to_str().unwrap().starts_with("LOG")).count() <= 2);
+    let options = fs::read_to_string(file_named(directory.path(), "OPTIONS-")).unwrap();
+    assert!(options.contains("  stats_dump_period_sec=0\n"));
+    assert!(options.contains("  max_log_file_size=1048576\n"));
+}

@@ -171,9 +171,6 @@ fn database_options(options: &RocksOptions) -> Options {
     db.set_db_write_buffer_size(options.memtable_bytes);
     db.set_max_open_files(options.open_files);
     db.set_max_background_jobs(2);
-    db.set_keep_log_file_num(2);
-    db.set_max_log_file_size(1 << 20);
-    db.set_stats_dump_period_sec(0);
     db
 }
 

@@ -20,12 +20,16 @@ use crate::ehr::Known;
 
 const SCHEMA: &str = "carecord.sync/v1";
 const HEAD: &str = "sync.json";
+/// How far the position on disk may lag. After a restart, the changes of that time are listed again, which does no harm.
+const SINCE_LAG_S: i64 = 300;
 /// How charts are split into records. A patient whose records have an older layout is read again.
 pub(super) const LAYOUT: u32 = 1;
 
 pub(super) struct Journal {
     folder: PathBuf,
     head: Head,
+    /// The `since` of the head that this process wrote last, unless the rest of the head has changed since.
+    written_since: Option<i64>,
     pub(super) pages: BTreeMap<Id, Page>,
     key: CopyKey,
     _alone: File,
@@ -149,7 +153,14 @@ impl Journal {
             }
         }
         write(&folder.join(HEAD), &head)?;
-        let mut journal = Self { folder: folder.to_owned(), head, pages, key, _alone: alone };
+        let mut journal = Self {
+            folder: folder.to_owned(),
+            head,
+            written_since: None,
+            pages,
+            key,
+            _alone: alone,
+        };
         if Marker::is_in(folder) {
             journal.distrust()?;
             Marker::remove(folder)?;
@@ -179,11 +190,17 @@ impl Journal {
         let digest = crate::digest(&Vec::from_iter(fingerprint.iter().map(String::as_str)));
         let same = self.head.files.take().filter(|(known, _)| *known == digest);
         self.head.files = same.or(Some((digest, now)));
+        self.written_since = None;
     }
 
     pub(super) fn go_on_from(&mut self, since: i64) -> Outcome<()> {
         self.head.since = Some(since);
-        write(&self.folder.join(HEAD), &self.head)
+        let lag = self.written_since.map(|written| since.saturating_sub(written));
+        if !lag.is_some_and(|lag| (0..SINCE_LAG_S).contains(&lag)) {
+            write(&self.folder.join(HEAD), &self.head)?;
+            self.written_since = Some(since);
+        }
+        Ok(())
     }
 
     /// Writes a page; it counts in [`Self::pages`] when the caller has put it there.
@@ -238,4 +255,22 @@ fn read<T: DeserializeOwned>(file: &Path) -> Outcome<Option<T>> {
 
 fn write(file: &Path, content: &impl Serialize) -> Outcome<()> {
     replace_secret(file, &serde_json::to_vec(content).expect("texts and numbers have a JSON form"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_position_is_written_when_it_lags_or_goes_back_and_not_in_every_round() {
+        let folder = tempfile::tempdir().unwrap();
+        let key = CopyKey::new(b"secret");
+        let mut journal = Journal::open(folder.path(), ("source", "writer"), key, false).unwrap();
+        for (since, on_disk) in [(1000, 1000), (1003, 1000), (1300, 1300), (1299, 1299)] {
+            journal.go_on_from(since).unwrap();
+            assert_eq!(journal.since(), Some(since));
+            let head: Head = read(&folder.path().join(HEAD)).unwrap().unwrap();
+            assert_eq!(head.since, Some(on_disk));
+        }
+    }
 }
