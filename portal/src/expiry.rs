@@ -1,4 +1,4 @@
-//! Expiry that survives a wrong clock (decision 99).
+//! Expiry that survives a wrong clock (decision 98).
 
 use carecord_client::chain::{self, Range};
 use carecord_client::codes::Code;

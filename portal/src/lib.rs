@@ -88,7 +88,7 @@ pub struct Portal {
     devices: devices::Devices,
     codes: Mutex<codes::Codes>,
     outbox: Mutex<codes::sms::Outbox>,
-    relayed: relay::Places,
+    relayed: Arc<relay::Places>,
     links: links::Links,
     passports: passports::Passports,
     trust: trust::Published,

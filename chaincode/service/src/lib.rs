@@ -5,6 +5,7 @@
 
 mod call;
 mod connection;
+mod metrics;
 mod queries;
 mod settings;
 mod stub;
@@ -43,6 +44,8 @@ pub enum Error {
 }
 
 /// Serves `chaincode` with [`Settings::from_environment`] until SIGINT or SIGTERM. Return its result from `main`.
+///
+/// If `CHAINCODE_METRICS_ADDRESS` is set, it also serves `/metrics` there.
 pub fn run(chaincode: impl Chaincode + 'static) -> ExitCode {
     let ended = tokio::runtime::Runtime::new().map_err(Error::from).and_then(|runtime| {
         let ended = runtime.block_on(serve_until_stopped(Arc::new(chaincode)));
@@ -69,6 +72,9 @@ pub async fn serve(
 async fn serve_until_stopped(chaincode: Arc<dyn Chaincode>) -> Result<(), Error> {
     let mut interrupt = signal(SignalKind::interrupt())?;
     let mut terminate = signal(SignalKind::terminate())?;
+    if let Some(listener) = settings::metrics_listener().await? {
+        tokio::spawn(metrics::serve(listener));
+    }
     let server = serve(chaincode, Settings::from_environment()?).await?;
     eprintln!("listening on {}", server.address());
     tokio::select! {

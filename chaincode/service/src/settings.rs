@@ -1,6 +1,7 @@
 //! The settings of a service, under the variable names that Fabric's samples use.
 
 use carecord_comm::{ClientAuth, ServerTls, TlsIdentity};
+use tokio::net::TcpListener;
 
 use crate::Error;
 
@@ -11,6 +12,7 @@ const TLS_DISABLED: &str = "CHAINCODE_TLS_DISABLED";
 const TLS_CERT: &str = "CHAINCODE_TLS_CERT";
 const TLS_KEY: &str = "CHAINCODE_TLS_KEY";
 const CLIENT_CA: &str = "CHAINCODE_CLIENT_CA_CERT";
+const METRICS_ADDRESS: &str = "CHAINCODE_METRICS_ADDRESS";
 
 /// Returns the value of a variable, if it has one.
 type Lookup<'a> = &'a dyn Fn(&str) -> Option<String>;
@@ -31,7 +33,7 @@ impl Settings {
     /// Reads `CHAINCODE_SERVER_ADDRESS` and `CHAINCODE_ID`, and the PEM files in `CHAINCODE_TLS_CERT`, `CHAINCODE_TLS_KEY` and,
     /// optionally, `CHAINCODE_CLIENT_CA_CERT`. Plain text needs `CHAINCODE_TLS_DISABLED=true`.
     pub fn from_environment() -> Result<Self, Error> {
-        Self::read(&|name| std::env::var(name).ok().filter(|value| !value.is_empty()))
+        Self::read(&variable)
     }
 
     fn read(lookup: Lookup<'_>) -> Result<Self, Error> {
@@ -51,6 +53,19 @@ impl Settings {
         };
         Ok(Self { address, package_id, tls })
     }
+}
+
+/// Listens on `CHAINCODE_METRICS_ADDRESS`, if that is set.
+pub(crate) async fn metrics_listener() -> Result<Option<TcpListener>, Error> {
+    let Some(address) = variable(METRICS_ADDRESS) else { return Ok(None) };
+    match TcpListener::bind(&address).await {
+        Ok(listener) => Ok(Some(listener)),
+        Err(error) => Err(wrong(METRICS_ADDRESS, format!("cannot listen on {address}: {error}"))),
+    }
+}
+
+fn variable(name: &str) -> Option<String> {
+    std::env::var(name).ok().filter(|value| !value.is_empty())
 }
 
 fn tls(lookup: Lookup<'_>) -> Result<ServerTls, Error> {

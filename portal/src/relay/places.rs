@@ -3,11 +3,13 @@
 use std::collections::HashSet;
 use std::hash::{BuildHasher, RandomState};
 use std::net::IpAddr;
+use std::sync::Arc;
 use std::time::Instant;
 
 use axum::body::Body;
 use bytes::Bytes;
 use carecord_health::ids::KeyHash;
+use carecord_monitoring::resources::{self, Limited, Resource};
 use futures::StreamExt;
 use parking_lot::Mutex;
 
@@ -34,10 +36,25 @@ pub(crate) struct Places {
     hasher: RandomState,
 }
 
+impl Limited for Places {
+    /// New calls are refused when the general slots are taken.
+    fn usage_ratio(&self) -> f64 {
+        resources::ratio(self.general.total(), RELAYED - RELAYED_TO_END)
+    }
+}
+
 impl Places {
-    pub(crate) fn new() -> Self {
+    pub(crate) fn new() -> Arc<Self> {
         let (submitted, hasher) = (Mutex::default(), RandomState::new());
-        Self { general: Pool::new(), reserved: Pool::new(), bytes: Pool::new(), submitted, hasher }
+        let places = Arc::new(Self {
+            general: Pool::new(),
+            reserved: Pool::new(),
+            bytes: Pool::new(),
+            submitted,
+            hasher,
+        });
+        resources::watch(Resource::Streams, &places);
+        places
     }
 
     /// Reserves memory for a response.
@@ -135,6 +152,15 @@ mod tests {
     fn fill(places: &Places, method: &str, number: u8, tx_id: &[u8]) -> Vec<Slot> {
         let user = user(number);
         std::iter::from_fn(|| places.take(method, &user, tx_id).now_or_never()?.ok()).collect()
+    }
+
+    #[test]
+    fn the_usage_ratio_follows_the_slots_for_new_calls() {
+        let places = Places::new();
+        let slots = fill(&places, "Evaluate", 1, b"");
+        assert_eq!(places.usage_ratio(), 1.0 / 6.0);
+        drop(slots);
+        assert_eq!(places.usage_ratio(), 0.0);
     }
 
     #[tokio::test]

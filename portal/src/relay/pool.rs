@@ -28,6 +28,11 @@ impl<K: Eq + Hash> Pool<K> {
         Self(Arc::new(Mutex::new(Usage { total: 0, by_holder: HashMap::new() })))
     }
 
+    /// What all holders have together.
+    pub(super) fn total(&self) -> usize {
+        self.0.lock().total
+    }
+
     /// An empty lease.
     pub(super) fn lease(&self, holder: K) -> Lease<K> {
         Lease { usage: Arc::clone(&self.0), holder, amount: 0 }

@@ -1,4 +1,4 @@
-//! Comparisons with stored times that survive a wrong clock (decision 99).
+//! Comparisons with stored times that survive a wrong clock (decision 98).
 
 /// How far a clock may step back, or a cluster's clocks may differ, before a stored time counts as wrong.
 const SKEW_MAX_S: i64 = 300;

@@ -29,6 +29,8 @@ mod writing;
 
 use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use carecord_client::codes::Code;
@@ -38,6 +40,8 @@ use carecord_client::output::Output;
 use carecord_client::session::Session;
 use carecord_client::state::{UserEntry, read_text, replace_secret};
 use carecord_health::vocabulary::Role;
+use carecord_monitoring::Registry;
+use carecord_monitoring::resources::{self, Limited, Resource};
 use carecord_sdk::health::Person;
 use clap::{Args, Subcommand};
 use futures::StreamExt;
@@ -116,6 +120,17 @@ struct Facade {
     admitting: Option<(Admit, Session, UserEntry)>,
     /// One write at a time: each looks first at what is there.
     writing: Mutex<()>,
+    registry: Registry,
+}
+
+/// The number of open connections.
+#[derive(Default)]
+struct Connections(AtomicUsize);
+
+impl Limited for Connections {
+    fn usage_ratio(&self) -> f64 {
+        resources::ratio(self.0.load(Ordering::Relaxed), CONNECTIONS_MAX)
+    }
 }
 
 impl Fhir {
@@ -165,7 +180,8 @@ impl Serve {
             },
         );
         let (snapshots, cancelled, writing) = Default::default();
-        Facade { origin, base, shelf, smart, snapshots, cancelled, admitting, writing }
+        let registry = Registry::new();
+        Facade { origin, base, shelf, smart, snapshots, cancelled, admitting, writing, registry }
             .serve(listener)
             .await;
         Ok(())
@@ -180,10 +196,14 @@ impl Facade {
         let answer = |request| {
             Box::pin(async { Ok::<_, std::convert::Infallible>(self.at_door(request).await) })
         };
+        let connections = Arc::new(Connections::default());
+        resources::watch(Resource::Connections, &connections);
         let serve = async |accepted| match accepted {
-            // A connection that breaks concerns nobody else.
             Ok(stream) => {
-                drop(http.serve_connection(TokioIo::new(stream), service_fn(answer)).await)
+                connections.0.fetch_add(1, Ordering::Relaxed);
+                // A connection that breaks concerns nobody else.
+                drop(http.serve_connection(TokioIo::new(stream), service_fn(answer)).await);
+                connections.0.fetch_sub(1, Ordering::Relaxed);
             }
             Err(_) => tokio::time::sleep(IDLE / 100).await,
         };

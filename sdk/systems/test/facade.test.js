@@ -90,6 +90,14 @@ test("searches find what fits, and one that is not understood is refused", async
     assert.equal((await call(search)).status, 400, search);
 });
 
+test("the metrics tell the open resources, to the server's token only", async () => {
+  const address = new URL("/metrics", served.url);
+  assert.equal((await fetch(address)).status, 401);
+  const text = await (await fetch(address, { headers: { authorization: `Bearer ${served.token}` } })).text();
+  assert.match(text, /^carecord_open_resources\{resource="tasks"\} [1-9]/m);
+  assert.match(text, /^carecord_resource_usage_ratio\{resource="connections"\} 0\.\d+$/m);
+});
+
 test("a summary has each thing once, and says where hospitals differ", async () => {
   const [composition, ...rest] = await found(`Patient/${alice.id}/$summary`);
   const sections = Object.fromEntries(composition.section.map((it) => [it.title, it.entry?.length ?? 0]));

@@ -10,6 +10,7 @@ use percent_encoding::percent_decode_str;
 use serde_json::Value;
 
 use super::answer::{Answer, Reply, fhir, plain_json, refuse, reply, with};
+use super::scopes::Access;
 use super::{Facade, capability};
 use crate::resource::items;
 
@@ -91,6 +92,11 @@ impl Facade {
             (Method::GET, ["fhir", ".well-known", "openid-configuration"], _) => {
                 Ok(plain_json(200, &capability::openid(self)))
             }
+            (Method::GET, ["metrics"], Some(Access::User)) => {
+                let text = String::from_utf8_lossy(&self.registry.render()).into_owned();
+                Ok(reply(200, "text/plain; version=0.0.4; charset=utf-8", text))
+            }
+            (_, ["metrics"], _) => Err(refuse(401, "the server's own token is required")),
             (_, ["fhir", ..], None) => {
                 Err(refuse(401, "the request has no token, or its token has expired"))
             }
