@@ -56,9 +56,10 @@ export function viewer(bytes, title) {
       ? h("iframe", { class: "pdf", src: `${src}#toolbar=0&view=FitH`, title })
       : h("img", { src, alt: title });
   shown.addEventListener("load", () => addresses.set(shown, src));
-  shown.addEventListener("error", () =>
-    shown.replaceWith(kind.isRare ? cannotShow() : faint(t("This file is damaged."))),
-  );
+  shown.addEventListener("error", () => {
+    URL.revokeObjectURL(src);
+    shown.replaceWith(kind.isRare ? cannotShow() : faint(t("This file is damaged.")));
+  });
   return shown;
 }
 

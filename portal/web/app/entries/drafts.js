@@ -15,8 +15,15 @@ import { readPrivate, updatePrivate } from "../private-store.js";
 /** How long typing must pause before a draft is saved. */
 const PAUSE_MS = 700;
 
-/** @type {Map<string, Drafts>} */
+/** The charts whose drafts stay in memory. Drafts that are not saved yet stay in any case. */
+const CHARTS_MAX = 50;
+
+/** The most recently used comes last. @type {Map<string, Drafts>} */
 const byPatient = new Map();
+
+addEventListener("beforeunload", (leaving) => {
+  if ([...byPatient.values()].some((drafts) => drafts.hasUnsaved())) leaving.preventDefault();
+});
 
 export class Drafts {
   /** By kind, or by the id of the record that is being corrected. @type {Record<string, Draft | undefined>} */
@@ -33,15 +40,19 @@ export class Drafts {
   constructor(me, patient) {
     this.me = me;
     this.name = `drafts/${patient}`;
-    addEventListener("beforeunload", (leaving) => Object.keys(this.#unsaved).length > 0 && leaving.preventDefault());
   }
 
   /** @param {Session} me @param {string} patient */
   static of(me, patient) {
-    const drafts = byPatient.get(`${me.mark}/${patient}`) ?? new Drafts(me, patient);
-    byPatient.set(`${me.mark}/${patient}`, drafts);
+    const key = `${me.mark}/${patient}`;
+    const drafts = byPatient.get(key) ?? new Drafts(me, patient);
+    byPatient.delete(key);
+    byPatient.set(key, drafts);
+    for (const [oldKey, old] of [...byPatient].slice(0, -CHARTS_MAX)) if (!old.hasUnsaved()) byPatient.delete(oldKey);
     return drafts;
   }
+
+  hasUnsaved = () => Object.keys(this.#unsaved).length > 0;
 
   async load() {
     const unsaved = { ...this.#unsaved };
@@ -67,6 +78,6 @@ export class Drafts {
       return this.onSaved(false);
     }
     for (const [key, draft] of Object.entries(changes)) if (this.#unsaved[key] === draft) delete this.#unsaved[key];
-    if (!Object.keys(this.#unsaved).length) this.onSaved(true);
+    if (!this.hasUnsaved()) this.onSaved(true);
   }
 }
