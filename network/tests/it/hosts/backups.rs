@@ -6,6 +6,9 @@ use std::os::unix::fs::symlink;
 use std::path::Path;
 use std::process::Stdio;
 
+use carecord::certificates::Certificate;
+use carecord::clock::now_unix_s;
+use carecord_harness::clock;
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::Hosts;
@@ -277,6 +280,48 @@ fn a_schedule_keeps_its_newest_backups_and_is_overdue_when_its_volume_is_gone() 
     hosts.run("new", "network up --detach");
     hosts.run("new", "record open --as nora --out opened.txt");
     assert_eq!(hosts.read("opened.txt"), "a made-up finding");
+}
+
+#[test]
+fn backups_and_certificates_recover_by_themselves_from_a_clock_that_was_ahead() {
+    const AHEAD_S: i64 = 300 * 86_400;
+    let hosts = Hosts::founded(&["A"]);
+    hosts.write("passphrase", "twelve or more letters");
+    hosts.run("A", "backup schedule --to b --passphrase-file passphrase --keep 1 --every 12h");
+    hosts.run("A", "network down");
+    let environment = clock::install(&hosts.path(""), 0).unwrap();
+    let set_clock = |offset_s| clock::set(&hosts.path("clock"), offset_s).unwrap();
+    let up = hosts.command("A", "network up --detach").envs(environment).output().unwrap();
+    assert!(up.status.success(), "{}", super::said(&up));
+
+    let only_backup = || {
+        let listed = hosts.command("A", "backup list --in b -o json").output().unwrap();
+        let listed: serde_json::Value = serde_json::from_slice(&listed.stdout).ok()?;
+        let [backup] = listed["backups"].as_array()?.as_slice() else { return None };
+        let is_ahead = backup["manifest"]["created_unix_s"].as_i64()? > now_unix_s();
+        Some((backup["folder"].as_str()?.to_owned(), is_ahead))
+    };
+    let early_certificates = || {
+        let all = carecord::certificates::below(&hosts.path("A/organizations")).unwrap_or_default();
+        let is_early = |certificate: &Certificate| certificate.not_before_unix_s > now_unix_s();
+        all.iter().filter(|(_, certificate)| is_early(certificate)).count()
+    };
+    set_clock(AHEAD_S);
+    hosts.until(|| only_backup().is_some_and(|(_, is_ahead)| is_ahead));
+    let has_renewed =
+        |node| hosts.read(&format!("A/logs/{node}.log")).contains("certificates renewed");
+    hosts.until(|| ["peer", "orderer", "ca"].into_iter().any(has_renewed));
+    assert!(early_certificates() > 0);
+
+    set_clock(0);
+    hosts.until(|| only_backup().is_some_and(|(_, is_ahead)| !is_ahead));
+    let works = |line: &str| hosts.command("A", line).output().unwrap().status.success();
+    hosts.until(|| works("identity register nora --role patient"));
+    hosts.until(|| works("network status"));
+
+    let (deleted, _) = only_backup().unwrap();
+    fs::remove_dir_all(hosts.path(&deleted)).unwrap();
+    hosts.until(|| only_backup().is_some());
 }
 
 #[test]

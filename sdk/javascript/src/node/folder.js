@@ -8,6 +8,7 @@ import { encryptionKey, encryptionKeyIn } from "../crypto/x25519.js";
 import { connect } from "../health/person.js";
 import { direct } from "./grpc.js";
 import { Folder, unknown } from "./network.js";
+import { readPair } from "./pair.js";
 
 /** @import { Bytes } from "../bytes.js" */
 /** @import { Options } from "../health/person.js" */
@@ -26,7 +27,7 @@ import { Folder, unknown } from "./network.js";
 export async function fromFolder(dir, name, options = {}) {
   const folder = new Folder(dir);
   const [user, channel] = [folder.user(name), folder.channel(options.channel)];
-  const tls = { cert: folder.text(user.tls_certificate_file), key: folder.text(user.tls_key_file) };
+  const tls = readPair(folder.path(user.tls_certificate_file), folder.path(user.tls_key_file));
   const transport = direct(channel.name, folder.peers(channel), tls);
   // Read at each use, because a circle can be created while a program runs.
   if (!channel.name.includes("-circle-"))
@@ -57,9 +58,10 @@ async function walletOf(folder, user, held) {
   const secrets = ["encryption.key", "encryption.former"].flatMap(read);
   const keys = await Promise.all((secrets.length ? secrets : [random(32)]).map(encryptionKey));
   keys[0].retired = read("ids.secret")[0];
+  const pair = readPair(folder.path(user.certificate_file), folder.path(user.key_file));
   return {
     id,
-    identity: { mspId, certificate, key: await signingKey(unpem(folder.text(user.key_file))) },
+    identity: { mspId, certificate: pair.cert, key: await signingKey(unpem(pair.key)) },
     keys,
     decisions: read("decisions.key")[0] ?? (secrets[0] && (await hmac(secrets[0], ["carecord-decision-key-v1"]))),
   };

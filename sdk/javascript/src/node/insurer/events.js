@@ -1,6 +1,6 @@
 // Events of the channel and of the clerk's circles, each channel's in their order.
 
-import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { invalid } from "../../error.js";
 import { jsonIn } from "../../formats/json.js";
@@ -59,6 +59,18 @@ export class Events {
     if (!this.#checkpoint) return;
     writeFileSync(`${this.#checkpoint}.new`, JSON.stringify(this.#places), { flush: true });
     renameSync(`${this.#checkpoint}.new`, this.#checkpoint);
+    syncDirectory(dirname(this.#checkpoint));
+  }
+}
+
+/** Makes a rename survive a power failure. Windows cannot sync a directory. @param {string} path */
+function syncDirectory(path) {
+  if (process.platform === "win32") return;
+  const directory = openSync(path, "r");
+  try {
+    fsyncSync(directory);
+  } finally {
+    closeSync(directory);
   }
 }
 
