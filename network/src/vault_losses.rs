@@ -11,6 +11,7 @@ use serde::Serialize;
 use crate::error::{Exit, Failure, Outcome};
 use crate::session::{Session, from_sdk};
 use crate::state::NodeEntry;
+use crate::verdict::is_abandoned;
 
 /// The vault's own code for an acknowledgement that it refuses.
 const NOT_LOST: &str = "CR-VLT-032";
@@ -56,12 +57,16 @@ impl Losses {
         let file = session.file();
         let mut losses = Self::default();
         for channel in &file.channels {
-            if !file.organisations.iter().any(|own| channel.organisations.contains(&own.name)) {
+            let is_member =
+                file.organisations.iter().any(|own| channel.organisations.contains(&own.name));
+            if !is_member {
                 continue;
             }
             for peer in file.peers_on(channel) {
                 match Box::pin(findings_at(session, peer, &channel.name)).await {
                     Ok(findings) => losses.findings.extend(findings),
+                    // Its vaults can still report losses, but the one of the member that left never answers.
+                    Err(_) if !peer.is_here() && is_abandoned(file, channel) => {}
                     Err(failure) => losses.failures.push(failure),
                 }
             }

@@ -7,6 +7,7 @@
 //! the host directory: backups ───────────────────────────────────────────────────────────────────┘
 //! ```
 
+mod abandoned;
 mod availability;
 mod clock;
 mod probe;
@@ -26,8 +27,8 @@ use crate::output::table;
 use crate::session::Session;
 use crate::state::{NetworkDir, NetworkFile, NodeEntry};
 use crate::{bringup, catch_up};
+pub(crate) use abandoned::{is_abandoned, is_abandoned_at};
 use availability::{Availability, Channel};
-pub(crate) use probe::is_abandoned;
 
 /// The state of a network directory's records.
 #[derive(Serialize)]

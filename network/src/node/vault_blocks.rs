@@ -16,6 +16,7 @@ use carecord_vault::VaultService;
 use tokio::task::JoinHandle;
 
 use crate::homes::watch::{has_left, held_channels};
+use crate::verdict::is_abandoned_at;
 
 /// How soon after its block a change is seen.
 const PAUSE: Duration = Duration::from_secs(1);
@@ -50,7 +51,9 @@ impl CatchingUp {
     /// Starts a task for each new channel. A channel that the organisation has left is new again when it returns.
     fn start(&mut self, peer: &Arc<Peer>, channels: &[Arc<Channel>], vault: &VaultService) {
         let mut earlier = std::mem::take(&mut self.0);
-        for name in channels.iter().filter(|it| !has_left(peer, it)).map(|it| it.id()) {
+        let gets_blocks =
+            |channel: &&Arc<Channel>| !has_left(peer, channel) && !is_abandoned_at(peer, channel);
+        for name in channels.iter().filter(gets_blocks).map(|channel| channel.id()) {
             let task = earlier.remove(name).unwrap_or_else(|| {
                 tokio::spawn(check_when_current(Arc::clone(peer), name.to_owned(), vault.clone()))
             });
@@ -64,7 +67,9 @@ impl CatchingUp {
         let unfinished = self.0.iter().filter(|(_, task)| !task.is_finished());
         let mut behind = BTreeSet::from_iter(unfinished.map(|(name, _)| name.clone()));
         // These are read last, because only a main channel that has caught up lists them all.
-        behind.extend(held_channels(peer).into_iter().filter(|it| !self.0.contains_key(it)));
+        let mut awaited = held_channels(peer);
+        awaited.retain(|name| !peer.channel(name).is_some_and(|held| is_abandoned_at(peer, &held)));
+        behind.extend(awaited.into_iter().filter(|name| !self.0.contains_key(name)));
         behind
     }
 }

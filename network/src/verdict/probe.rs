@@ -9,6 +9,7 @@ use carecord_sdk::vault::{PeerAt, Vault};
 use futures::StreamExt;
 use futures::future::{join, join_all};
 
+use super::abandoned::is_abandoned;
 use super::availability::{Channel, Node};
 use crate::members;
 use crate::session::Session;
@@ -82,17 +83,6 @@ async fn current_nodes<'a>(session: &'a Session, channel: &'a ChannelEntry) -> V
         is_current.then_some(node)
     });
     join_all(judging).await.into_iter().flatten().collect()
-}
-
-/// Whether it is a circle or a home channel of an organisation that has left the main channel. It will never work again.
-pub(crate) fn is_abandoned(file: &NetworkFile, channel: &ChannelEntry) -> bool {
-    let main = home::or_circle_parent(&channel.name).and_then(|main| file.channel(Some(main)).ok());
-    let Some(main) = main else { return false };
-    let has_left = |organisation: &String| !main.organisations.contains(organisation);
-    match hospital(file, channel) {
-        Some(hospital) => has_left(&hospital),
-        None => channel.organisations.iter().any(has_left),
-    }
 }
 
 /// The main channel says whether the health application is deployed.

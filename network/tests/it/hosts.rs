@@ -4,8 +4,10 @@ mod backups;
 mod cards;
 mod damage;
 mod joining;
+mod losses;
 mod members;
 mod people;
+mod power_loss;
 
 use std::net::TcpListener;
 use std::path::PathBuf;
