@@ -9,8 +9,8 @@ use carecord_proto::testdata;
 
 use crate::support::{Running, carecord};
 
-/// The released commits: 0.1.0, 0.2.0 and 0.3.0.
-const RELEASES: [&str; 3] = ["543fc2c", "145e6ad", "6a5fa75"];
+/// The released commits: 0.1.0 to 0.4.0.
+const RELEASES: [&str; 4] = ["543fc2c", "145e6ad", "6a5fa75", "afdb3a80"];
 
 fn data(name: &str) -> Option<PathBuf> {
     let path = testdata::path(name);

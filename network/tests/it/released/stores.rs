@@ -1,8 +1,11 @@
 //! Network directories that a release wrote, opened by the current program.
 
+mod further;
+
 use std::io::Read;
 use std::path::Path;
 use std::process::Command;
+use std::time::{Duration, Instant};
 
 use carecord_proto::testdata;
 use serde_json::Value;
@@ -15,7 +18,6 @@ use crate::support::{Running, text};
 /// What stands for the network directory in the stored text files.
 const PLACEHOLDER: &str = "@DIR@";
 const CHECKOUT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
-const HOSTS: [&str; 3] = ["HospitalA", "HospitalB", "Insurer"];
 
 #[test]
 fn the_network_of_543fc2c_starts_and_each_patient_opens_every_record() {
@@ -66,10 +68,28 @@ fn the_network_of_6a5fa75_keeps_its_home_channel_records_claims_money_and_demo()
 
     // Dora began on the home channel, and a doctor of the other hospital has her consent.
     let (id, digest) = expected["records"]["dora"].as_object().unwrap().iter().next().unwrap();
-    std::fs::remove_file(network.path(id)).unwrap();
     assert_eq!(*digest, hex::encode(Sha256::digest(open(&network, id, "doctor-b"))));
     assert!(!network.run("portal demo")["links"].as_array().unwrap().is_empty());
     assert_gains_custody(&network, &patients(&expected));
+}
+
+#[test]
+fn the_network_of_afdb3a80_keeps_its_office_accounts_versions_claims_and_devices() {
+    let Some(archive) = data("stores/afdb3a80.tar.gz") else { return };
+    let Some(expected) = data("stores/afdb3a80.json") else { return };
+    let expected: Value = serde_json::from_slice(&std::fs::read(expected).unwrap()).unwrap();
+    let network = unpack(&archive);
+    move_portal(&network, None);
+    network.run("network up --detach --move-ports");
+    further::assert_office(&network, &expected);
+    assert_stored(&network, &expected);
+    further::assert_subjects(&network, &expected);
+    further::assert_retention_and_hold(&network, &expected);
+    further::assert_disclosure(&network, &expected);
+    further::assert_accounts(&network, &expected);
+    further::assert_fhir_history(&network, &expected);
+    further::assert_claims(&network, &expected);
+    further::assert_monitoring(&network, &expected);
 }
 
 fn patients(expected: &Value) -> Vec<&str> {
@@ -131,9 +151,9 @@ fn assert_forgeries_fail(network: &Running, proof: &str) {
 #[test]
 fn the_hosts_of_145e6ad_start_and_the_patient_opens_her_record() {
     let Some(archive) = data("stores/145e6ad-hosts.tar.gz") else { return };
-    let hosts = StoredHosts(unpack(&archive));
-    let at = |host, line: &str| hosts.0.run(&format!("{line} --dir {}/{host}", hosts.0.dir()));
-    for host in HOSTS {
+    let hosts = StoredHosts(unpack(&archive), ["HospitalA", "HospitalB", "Insurer"]);
+    let at = |host, line: &str| hosts.run(host, line);
+    for host in hosts.1 {
         at(host, "network up --detach");
     }
     let ids = record_ids(&at("HospitalA", "record list --as alice"));
@@ -143,17 +163,60 @@ fn the_hosts_of_145e6ad_start_and_the_patient_opens_her_record() {
 
     let described = at("HospitalA", "consortium describe");
     std::fs::write(hosts.0.path("consortium.toml"), described["text"].as_str().unwrap()).unwrap();
-    for host in HOSTS {
+    for host in hosts.1 {
         assert_eq!(at(host, "consortium apply consortium.toml")["steps_taken"], 0);
     }
 }
 
-/// The directories of several hosts; their nodes are stopped when it is dropped.
-struct StoredHosts(Running);
+#[test]
+fn the_hosts_of_afdb3a80_keep_their_record_their_consortium_and_their_backup_schedules() {
+    let Some(archive) = data("stores/afdb3a80-hosts.tar.gz") else { return };
+    let Some(expected) = data("stores/afdb3a80.json") else { return };
+    let expected: Value = serde_json::from_slice(&std::fs::read(expected).unwrap()).unwrap();
+    let expected = &expected["hosts"];
+    let mut hosts = StoredHosts(unpack(&archive), ["HospitalA", "HospitalB", "HospitalC"]);
+    let root = hosts.0.dir().to_owned();
+    // The interval is 12 hours, so each host's next backup is due.
+    let last = std::fs::read_to_string(format!("{root}/HospitalA/last-backup")).unwrap();
+    hosts.0.set_clock(last.parse::<u64>().unwrap() + 13 * 3_600);
+    for host in hosts.1 {
+        hosts.run(host, "network up --detach");
+    }
+    let record = expected["record"].as_str().unwrap();
+    assert_eq!(record_ids(&hosts.run("HospitalA", "record list --as alice")), [record]);
+    hosts.run("HospitalA", &format!("record open {record} --out record --as alice"));
+    let content = std::fs::read(hosts.0.path("record")).unwrap();
+    assert_eq!(expected["sha256"], hex::encode(Sha256::digest(content)));
+
+    let has_backup = |schedule: &Value| {
+        let listed = hosts.0.run(&format!("backup list --in {root}/.backups"));
+        let backups = listed["backups"].as_array().unwrap();
+        backups.iter().any(|backup| backup["manifest"]["schedule"] == *schedule)
+    };
+    let deadline = Instant::now() + Duration::from_secs(300);
+    while !expected["backups"]["schedules"].as_object().unwrap().values().all(has_backup) {
+        assert!(Instant::now() < deadline, "a stored schedule takes no backup");
+        std::thread::sleep(Duration::from_millis(500));
+    }
+    for host in hosts.1 {
+        let applied = hosts.run(host, &format!("consortium apply {root}/consortium.toml"));
+        assert_eq!(applied["steps_taken"], 0, "{applied}");
+        assert_eq!(applied["revision"], expected["revision"], "{applied}");
+    }
+}
+
+/// The directories of several hosts, and their names. Their nodes are stopped when it is dropped.
+struct StoredHosts(Running, [&'static str; 3]);
+
+impl StoredHosts {
+    fn run(&self, host: &str, line: &str) -> Value {
+        self.0.run(&format!("{line} --dir {}/{host}", self.0.dir()))
+    }
+}
 
 impl Drop for StoredHosts {
     fn drop(&mut self) {
-        for host in HOSTS {
+        for host in self.1 {
             let _ = self.0.attempt(&format!("network down --dir {}/{host}", self.0.dir()));
         }
     }
@@ -195,8 +258,9 @@ fn record_ids(listed: &Value) -> Vec<String> {
 }
 
 fn open(network: &Running, id: &str, patient: &str) -> Vec<u8> {
-    network.run(&format!("record open {id} --out {id} --as {patient}"));
-    std::fs::read(network.path(id)).unwrap()
+    let file = format!("{id}.{patient}");
+    network.run(&format!("record open {id} --out {file} --as {patient}"));
+    std::fs::read(network.path(&file)).unwrap()
 }
 
 fn claim_count(network: &Running) -> usize {

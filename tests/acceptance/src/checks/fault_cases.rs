@@ -49,6 +49,7 @@ pub(super) const CHECKS: &[Check] = &[
     cases!("faults-portal", "portal", "faults/portal", 8),
     cases!("faults-benefits", "claims", "faults/benefits", 11),
     cases!("faults-durability", "operations", "faults/durability", 12),
+    cases!("faults-uptime", "operations", "faults/uptime", 6),
     cases!("cases", "outside", "cases", 21),
 ];
 

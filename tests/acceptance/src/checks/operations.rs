@@ -6,7 +6,7 @@ mod peer_failover;
 mod restore_drill;
 mod soak;
 
-use super::released::{LATEST, PREVIOUS};
+use super::released::{LATEST, PREVIOUS, V030};
 use crate::Check;
 pub(crate) use peer_failover::patient_if_asked;
 pub(crate) use soak::listener_if_asked;
@@ -36,14 +36,6 @@ pub(super) const CHECKS: &[Check] = &[
         work: |it| Box::pin(nemesis::planted::check(it)),
     },
     Check {
-        name: "stuck-nodes",
-        group: "operations",
-        goal: "A leader with a stalled disk steps aside and returns by itself. Failing transactions decide the verdict although \
-               enough nodes are up. A stuck peer fails its liveness check and stops its watchdog pings, and a lost quorum \
-               restarts nobody",
-        work: |context| Box::pin(deployment::with_node(context, "stuck-nodes")),
-    },
-    Check {
         name: "soak",
         group: "operations",
         goal: "A consortium with all its services and an open portal tab goes through a simulated month of quiet, trickling and \
@@ -64,6 +56,14 @@ pub(super) const CHECKS: &[Check] = &[
         work: |context| Box::pin(soak::planted(context)),
     },
     Check {
+        name: "stuck-nodes",
+        group: "operations",
+        goal: "A leader with a stalled disk steps aside and returns by itself, and one with a wrong clock stops nobody. \
+               Failing transactions decide the verdict although enough nodes are up. A stuck peer fails its liveness check \
+               and stops its watchdog pings, and a lost quorum restarts nobody",
+        work: |context| Box::pin(deployment::with_node(context, "stuck-nodes")),
+    },
+    Check {
         name: "third-orderer",
         group: "operations",
         goal: "A new circle also gets the orderer of a member's second host, and works while any one of its three is down",
@@ -77,9 +77,15 @@ pub(super) const CHECKS: &[Check] = &[
         work: |context| Box::pin(deployment::with_release(context, "restore-released", PREVIOUS)),
     },
     Check {
-        name: "restore-latest",
+        name: "restore-030",
         group: "operations",
         goal: "The same with backups of 0.3.0 (6a5fa75)",
+        work: |context| Box::pin(deployment::with_release(context, "restore-released", V030)),
+    },
+    Check {
+        name: "restore-latest",
+        group: "operations",
+        goal: "The same with backups of 0.4.0 (afdb3a80)",
         work: |context| Box::pin(deployment::with_release(context, "restore-released", LATEST)),
     },
     Check {
