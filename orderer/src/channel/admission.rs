@@ -8,6 +8,7 @@ use carecord_consensus::limits::{MAX_PENDING_BYTES, MAX_PENDING_ENVELOPES};
 use carecord_consensus::{Admitted, Rejection, Submission, is_config_update, propose};
 use carecord_msp::Signer;
 use carecord_proto::common::{Envelope, SignatureHeader, Status};
+use carecord_proto::envelope::Opened;
 use carecord_proto::msp::SerializedIdentity;
 use prost::Message;
 
@@ -35,6 +36,19 @@ pub(super) fn admit(shared: &Shared, envelope: &Envelope) -> Result<Admitted, Re
     proposed.signed(payload, signature.into())
 }
 
+/// The same for an envelope that another orderer has admitted. That one has compared its timestamp with a clock.
+///
+/// Every transaction passes the leader, so a second comparison would let one wrong clock stop the channel.
+pub(super) fn admit_forwarded(shared: &Shared, envelope: &Envelope) -> Result<Admitted, Rejection> {
+    let header = Opened::open(envelope).map(|opened| opened.channel_header);
+    match header.ok().and_then(|header| header.timestamp) {
+        Some(sent) if !is_config_update(envelope) => {
+            carecord_consensus::admit(envelope, &shared.bundle.load_full(), sent.seconds)
+        }
+        _ => admit(shared, envelope),
+    }
+}
+
 /// Counts an admitted envelope for its creator's organisation. Small ones count as more, which also bounds their number.
 pub(super) fn take_share(
     shared: &Shared,
@@ -51,8 +65,7 @@ pub(super) fn take_share(
 
 /// The MSP id of an admitted envelope's creator.
 pub(crate) fn organisation_of(envelope: &Envelope) -> String {
-    let creator =
-        carecord_proto::envelope::Opened::open(envelope).map(|it| it.signature_header.creator);
+    let creator = Opened::open(envelope).map(|it| it.signature_header.creator);
     SerializedIdentity::decode(creator.unwrap_or_default()).unwrap_or_default().mspid
 }
 

@@ -152,7 +152,7 @@ impl ChannelHandle {
         &self,
         envelope: Envelope,
     ) -> Result<impl Future<Output = Answer> + use<>, Rejection> {
-        let admitted = self.admit(&envelope)?;
+        let admitted = self.with_share(&envelope, admission::admit(&self.0, &envelope))?;
         self.0.ahead.settled().await;
         Ok(self.queue(admitted, false).await)
     }
@@ -162,7 +162,8 @@ impl ChannelHandle {
         &self,
         envelope: Envelope,
     ) -> impl Future<Output = Answer> + use<> {
-        let queued = match self.admit(&envelope) {
+        let verdict = admission::admit_forwarded(&self.0, &envelope);
+        let queued = match self.with_share(&envelope, verdict) {
             Ok(admitted) => Ok(self.queue(admitted, true).await),
             Err(rejection) => Err(rejection),
         };
@@ -174,8 +175,12 @@ impl ChannelHandle {
         }
     }
 
-    fn admit(&self, envelope: &Envelope) -> Result<(Admitted, QuotaPermit), Rejection> {
-        let admitted = admission::admit(&self.0, envelope)?;
+    fn with_share(
+        &self,
+        envelope: &Envelope,
+        verdict: Result<Admitted, Rejection>,
+    ) -> Result<(Admitted, QuotaPermit), Rejection> {
+        let admitted = verdict?;
         admission::take_share(&self.0, envelope, admitted.size).map(|permit| (admitted, permit))
     }
 

@@ -28,6 +28,8 @@ const PAUSES: (Duration, Duration) = (Duration::from_millis(50), Duration::from_
 const FOLLOWER_PATIENCE: Duration = Duration::from_millis(1_100);
 /// What an orderer answers about a channel that it is not on, with BAD_REQUEST.
 const NOT_ON_CHANNEL: &str = "channel does not exist";
+/// Part of what an orderer answers, with BAD_REQUEST, if a transaction's timestamp does not fit its clock.
+const WRONG_TIME: &str = "apart from current server time";
 /// How long before the client's own deadline it should have its answer.
 const BEFORE_DEADLINE: Duration = Duration::from_millis(250);
 
@@ -95,6 +97,7 @@ async fn order(
 ///
 /// An orderer that is not on the channel, because its data were wiped or it was just removed, leaves it to the others;
 /// Fabric's gateway takes its word for all. Only if none of them knows the channel is that the client's mistake.
+/// Likewise, it takes a majority to reject a timestamp, because one orderer's clock can be wrong.
 async fn offer(
     peer: &Arc<Peer>,
     candidates: &[Arc<Candidate>],
@@ -109,6 +112,7 @@ async fn offer(
     }));
     // One that has no leader is soon worth asking again, so the silent ones are not waited for then.
     let mut is_electing = false;
+    let mut disagreeing_clocks = 0;
     while let Some((at, answer)) =
         if is_electing { offering.next_prompt().await } else { offering.next().await }
     {
@@ -118,6 +122,15 @@ async fn offer(
             Ok(answer) if is_elsewhere(&answer) => {
                 orderer.mark_down(peer.config().timeouts.retry_after);
                 elsewhere.push((orderer, answer));
+            }
+            Ok(answer) if answer.info.contains(WRONG_TIME) => {
+                disagreeing_clocks += 1;
+                if disagreeing_clocks > candidates.len() / 2 {
+                    judge(orderer, &answer)?;
+                }
+                let address = orderer.node.address.clone();
+                let msp_id = orderer.node.msp_id.clone();
+                details.push(ErrorDetail { address, msp_id, message: answer.info });
             }
             Ok(answer) => {
                 judge(orderer, &answer)?;

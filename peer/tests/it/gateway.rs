@@ -341,6 +341,16 @@ async fn an_orderers_answer_decides_what_submit_says() {
 
 #[tokio::test]
 async fn an_orderer_that_lost_the_channel_leaves_transactions_to_the_others() {
+    assert_one_refusal_is_not_final("channel does not exist").await;
+}
+
+#[tokio::test]
+async fn an_orderer_with_a_wrong_clock_leaves_transactions_to_the_others() {
+    let refusal = "envelope timestamp 1 is more than 15m0s apart from current server time 9999";
+    assert_one_refusal_is_not_final(refusal).await;
+}
+
+async fn assert_one_refusal_is_not_final(refusal: &'static str) {
     let mut world = World::without_peers(&["AMSP"]).await;
     let wiped = world.solo.twin();
     let handle = wiped.serve("127.0.0.1:0").await;
@@ -352,19 +362,20 @@ async fn an_orderer_that_lost_the_channel_leaves_transactions_to_the_others() {
     };
     world.add_peer(0, |config| config.orderers = vec![node]).await;
     world.deploy("mischief", "OR('AMSP.peer')").await;
-    let gone = || Mood::Answers(OrdererStatus::BadRequest, "channel does not exist");
+    let gone = || Mood::Answers(OrdererStatus::BadRequest, refusal);
     wiped.set_mood(gone());
     let client = world.client(0, 0);
     for key in 0..8_u8 {
         client.transact("mischief", &[b"put", &[b'a' + key], b"v"], &[]).await.expect("committed");
     }
-    // If none knows it, the transaction names a wrong channel.
+    // If all refuse, the fault is the transaction's.
     world.solo.set_mood(gone());
     let (signed, _) = client.propose("mischief", &[b"put", b"k", b"v"]);
     let prepared = client.sign(client.endorse(signed, &[]).await.expect("endorsed"));
     let answer = client.submit(prepared).await.expect_err("refused");
-    let text = "received unsuccessful response from orderer: status=BAD_REQUEST, info=channel does not exist";
-    assert_eq!((answer.code(), answer.message()), (Code::Aborted, text));
+    let text =
+        format!("received unsuccessful response from orderer: status=BAD_REQUEST, info={refusal}");
+    assert_eq!((answer.code(), answer.message()), (Code::Aborted, text.as_str()));
 }
 
 fn at(number: u64) -> Option<SeekPosition> {

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Faults that leave every process running: a stalled disk, a ledger that hangs, and a policy that nobody can satisfy.
+# Faults that leave every process running: a stalled disk, a wrong clock, a ledger that hangs, and a policy that nobody can satisfy.
 # shellcheck source=tests/acceptance/checks/deployment/common.sh
 . "$(dirname "$0")/common.sh"
 cc -shared -fPIC -O2 -o stall.so "$here/../stall.c"
@@ -13,6 +13,7 @@ pid_of() { cut -d ' ' -f 1 "$(node_field "$1" pid_file)"; }
 is_gone() { ! grep -qE '^State:\s+[^Z]' "/proc/$1/status"; }
 stop() { kill "$(pid_of "$1")" && eventually is_gone "$(pid_of "$1")"; }
 stall() { printf %s "$1" > "$CARECORD_STALL"; }
+set_clock() { python3 -c 'import struct, sys; open("clock", "r+b").write(struct.pack("q", int(sys.argv[1])))' "$1"; }
 is_live() { carecord node health "$1" --live; }
 transact() { carecord tx submit health identity:Orgs --as doctor-a; }
 metric() {
@@ -49,6 +50,22 @@ stalled_leader_steps_aside_and_returns() {
   rm "$CARECORD_STALL"
   eventually carecord network status
   [ "$(pid_of "$leader")" = "$pid" ]
+}
+
+leader_with_a_wrong_clock_stops_nobody() {
+  cc -shared -fPIC -O2 -o clock.so "$sources/tests/harness/src/clock.c"
+  head -c 8 /dev/zero > clock
+  local orderer
+  orderer=$(nodes_of orderer | head -n 1)
+  stop "$orderer"
+  LD_PRELOAD="$LD_PRELOAD $WORK/clock.so" CARECORD_CLOCK=$WORK/clock carecord network up --detach
+  eventually carecord orderer transfer-leader -C care --to "$orderer"
+  transact
+  set_clock 86400
+  transact
+  has_metric "$orderer" 'consensus_etcdraft_is_leader{channel="care"}' 1
+  set_clock 0
+  eventually carecord network status
 }
 
 # With one of four peers down, enough nodes are serving. Only the results show that nothing commits.
@@ -102,7 +119,8 @@ CARECORD_DIR=$WORK/other begin_outage_elsewhere
 outage_begun=$SECONDS
 carecord network up --demo --detach --move-ports
 stalled_leader_steps_aside_and_returns
+leader_with_a_wrong_clock_stops_nobody
 failing_transactions_decide_the_verdict
 stuck_peer_fails_liveness_and_the_watchdog
 CARECORD_DIR=$WORK/other outage_elsewhere_has_restarted_nobody $outage_begun
-echo "a stalled leader stepped aside and returned, a probe decided the verdict, a stuck peer failed its liveness check, and a lost quorum restarted nobody"
+echo "a stalled leader stepped aside and returned, one with a wrong clock stopped nobody, a probe decided the verdict, a stuck peer failed its liveness check, and a lost quorum restarted nobody"
