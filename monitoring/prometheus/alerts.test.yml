@@ -657,6 +657,36 @@ tests:
               description: "`carecord network status` gives the reason. An unhealthy portal may not send emergency notifications."
               runbook_url: docs/operate/runbook.md#carecordserviceunhealthy
 
+  - name: a restart of the portal does not end its page, a repair does, and the next fault waits again
+    interval: 1m
+    input_series:
+      - {series: 'up{job="portal", node="portal", organisation="A"}', values: 1x9 0 1x29}
+      - {series: 'carecord_service_healthy{job="portal", node="portal", organisation="A"}', values: 0x9 stale 1 0x7 1x4 0x15}
+      - {series: 'process_start_time_seconds{job="portal", node="portal", organisation="A"}', values: 0x9 stale 650x29}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing", severity="critical"}[10m30s])
+        eval_time: 18m
+        exp_samples:
+          - {value: 11, labels: '{alertname="CarecordServiceUnhealthy", alertstate="firing", severity="critical", organisation="A", job="portal"}'}
+      - expr: *pages
+        eval_time: 28m
+        exp_samples: []
+      - expr: *pages
+        eval_time: 31m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordServiceUnhealthy", organisation="A"}'}
+
+  - name: a service whose page has just ended does not page again during an outage of records
+    interval: 1m
+    input_series:
+      - {series: 'up{job="peer_a", node="peer", organisation="A"}', values: 1x14 0x15}
+      - {series: 'carecord_service_healthy{job="portal", node="portal", organisation="A"}', values: 0x9 1x4 0x15}
+    promql_expr_test:
+      - expr: *pages
+        eval_time: 28m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordRecordsUnavailable", organisation="A"}'}
+
   - name: a peer that restarts during an outage does not end the page
     interval: 1m
     input_series:

@@ -10,8 +10,9 @@
 
 groups:
   # One cause raises one page for each organisation. These alerts therefore have no label for the channel or the node, and the last
-  # four do not begin during an outage of records, which may be their cause. One that has just fired goes on, also after a
-  # restart of Prometheus.
+  # four do not begin during an outage of records, which may be their cause. One that fires already goes on.
+  #
+  # They wait through recorded series, and not with `for`. Prometheus forgets a short `for` when it restarts, and the page would resolve.
   - name: carecord-pages
     rules:
       # One of three signs: the peers' verdict; ordering has stopped, and no peer gives a verdict; or no peer accepts clients.
@@ -40,15 +41,63 @@ groups:
           max by (organisation) (carecord_backup_deadline_timestamp_seconds)
           or last_over_time(carecord:backup_deadline[7d]) and on (organisation) up
 
-      # A peer that has just started has no verdict yet, which does not end the outage.
-      - alert: CarecordRecordsUnavailable
+      # The five faults. A process that is down or has just started reports nothing, which does not end a page.
+      - record: carecord:fault
+        labels: {fault: records}
         expr: |-
           count by (organisation) (
             carecord:care_unavailable
-            or ALERTS{alertname="CarecordRecordsUnavailable", alertstate="firing"}
+            or last_over_time(carecord:page{fault="records"}[7d]) == 1
               and on (organisation) time() - process_start_time_seconds{job=~"peer.*"} < 120
               unless on (organisation) carecord_records_available)
-        for: 2m
+
+      - record: carecord:fault
+        labels: {fault: damage}
+        expr: count by (organisation) (carecord:damaged > 0)
+
+      - record: carecord:fault
+        labels: {fault: backup}
+        expr: time() - carecord:backup_deadline > 0
+
+      # Portals and synchronisations are separate alerts, so that a stopped synchronisation cannot hide the failure of the portal.
+      # If both stop together, the portal's alert stands for both.
+      - record: carecord:fault
+        labels: {fault: down}
+        expr: |-
+          count by (organisation, job) (
+            up{job="portal"} == 0
+            or up{job="sync"} == 0 unless on (organisation) up{job="portal"} == 0
+            or up{job="sync"} == 0 and on (organisation, job) last_over_time(carecord:page{fault="down"}[7d]) == 1)
+
+      - record: carecord:fault
+        labels: {fault: unhealthy}
+        expr: |-
+          count by (organisation, job) (
+            carecord_service_healthy == 0
+            or last_over_time(carecord:page{fault="unhealthy"}[7d]) == 1
+              and on (organisation, job) (up == 0 or time() - process_start_time_seconds < 120))
+
+      # When a fault that counts began, and 0 once it has ended.
+      - record: carecord:fault_since
+        expr: |-
+          (last_over_time(carecord:fault_since[7d]) > 0 or 0 * carecord:fault + time())
+            and carecord:fault
+            and (
+              carecord:fault{fault="records"}
+              or last_over_time(carecord:page[7d]) == 1
+              or carecord:fault unless on (organisation) carecord:care_unavailable)
+          or 0 * (last_over_time(carecord:fault_since[7d]) > 0) and on () up
+
+      # 1 if the same fault was there two or five minutes ago, and otherwise 0.
+      - record: carecord:page
+        expr: |-
+          (carecord:fault_since > 0) == bool (
+            last_over_time(carecord:fault_since{fault=~"records|down"}[7d] offset 2m)
+            or last_over_time(carecord:fault_since[7d] offset 5m))
+          or 0 * carecord:fault_since
+
+      - alert: CarecordRecordsUnavailable
+        expr: max without (fault) (carecord:page{fault="records"}) == 1
         labels: {severity: critical}
         annotations:
           summary: "{{ or $labels.organisation `the network` }} cannot store or open records{{ range $index, $found := printf `carecord:care_unavailable{organisation=%q, channel!=''}` $labels.organisation | query | sortByLabel `channel` }}{{ if $index }},{{ end }} on {{ with printf `carecord_channel_info{channel=%q}` $found.Labels.channel | query }}{{ first . | label `description` }}{{ else }}channel {{ $found.Labels.channel }}{{ end }}{{ end }}"
@@ -56,12 +105,7 @@ groups:
           runbook_url: docs/operate/runbook.md#carecordrecordsunavailable
 
       - alert: CarecordDataDamaged
-        expr: |-
-          count by (organisation) (carecord:damaged > 0)
-          unless on (organisation) (
-            carecord:care_unavailable
-            unless on (organisation) last_over_time(ALERTS{alertname="CarecordDataDamaged", alertstate="firing"}[2h]))
-        for: 5m
+        expr: max without (fault) (carecord:page{fault="damage"}) == 1
         labels: {severity: critical}
         annotations:
           summary: "{{ or $labels.organisation `the network` }} has damaged or lost data that it cannot repair, at:{{ range printf `carecord:damaged{organisation=%q} > 0` $labels.organisation | query | sortByLabel `node` }} {{ or .Labels.node .Labels.instance }}{{ end }}"
@@ -69,28 +113,15 @@ groups:
           runbook_url: docs/operate/runbook.md#carecorddatadamaged
 
       - alert: CarecordBackupOverdue
-        expr: |-
-          time() - carecord:backup_deadline > 0
-          unless on (organisation) (
-            carecord:care_unavailable
-            unless on (organisation) last_over_time(ALERTS{alertname="CarecordBackupOverdue", alertstate="firing"}[2h]))
-        for: 5m
+        expr: max without (fault) (carecord:page{fault="backup"}) == 1
         labels: {severity: critical}
         annotations:
           summary: "the backup of {{ $labels.organisation }}'s host is overdue"
           description: "Its keys and wallets have no other copy."
           runbook_url: docs/operate/runbook.md#carecordbackupoverdue
 
-      # Portals and synchronisations are separate alerts, so that a stopped synchronisation cannot hide the failure of the portal.
-      # If both stop together, the portal's alert stands for both.
       - alert: CarecordServiceDown
-        expr: |-
-          count by (organisation, job) (
-            up{job=~"portal|sync"} == 0
-              and on (organisation, job) last_over_time(ALERTS{alertname="CarecordServiceDown", alertstate="firing"}[2h])
-            or up{job="portal"} == 0 unless on (organisation) carecord:care_unavailable
-            or up{job="sync"} == 0 unless on (organisation) (carecord:care_unavailable or up{job="portal"} == 0))
-        for: 2m
+        expr: max without (fault) (carecord:page{fault="down"}) == 1
         labels: {severity: critical}
         annotations:
           summary: "a service of {{ or $labels.organisation `the network` }} does not answer:{{ range printf `up{organisation=%q, job=~'portal|sync'} == 0` $labels.organisation | query | sortByLabel `node` }} {{ or .Labels.node .Labels.instance }}{{ end }}"
@@ -98,12 +129,7 @@ groups:
           runbook_url: docs/operate/runbook.md#carecordservicedown
 
       - alert: CarecordServiceUnhealthy
-        expr: |-
-          count by (organisation, job) (
-            carecord_service_healthy == 0
-              and on (organisation, job) last_over_time(ALERTS{alertname="CarecordServiceUnhealthy", alertstate="firing"}[2h])
-            or carecord_service_healthy == 0 unless on (organisation) carecord:care_unavailable)
-        for: 5m
+        expr: max without (fault) (carecord:page{fault="unhealthy"}) == 1
         labels: {severity: critical}
         annotations:
           summary: "a service of {{ or $labels.organisation `the network` }} is running, but cannot do its work:{{ range printf `carecord_service_healthy{organisation=%q, job=%q} == 0` $labels.organisation $labels.job | query | sortByLabel `node` }} {{ or .Labels.node .Labels.instance }}{{ end }}"

@@ -31,8 +31,9 @@ const FABRIC_DASHBOARDS: [&str; 17] = [
 ];
 
 /// Words of PromQL, and the metrics that Prometheus makes itself.
-const NOT_OURS: [&str; 12] = [
+const NOT_OURS: [&str; 13] = [
     "up", "ALERTS", "offset", "sum", "count", "max", "min", "group", "topk", "and", "or", "unless",
+    "bool",
 ];
 
 #[test]
@@ -79,6 +80,14 @@ fn at_most_ten_alerts_page() {
     }
     let pages = rules.iter().filter(|(_, rule)| has(rule, "critical")).count();
     assert!((1..=10).contains(&pages), "{pages} alerts are critical");
+}
+
+/// Prometheus keeps the state of a `for` below ten minutes only in memory.
+#[test]
+fn a_restart_of_prometheus_ends_no_page() {
+    for (name, rule) in rules().iter().filter(|(_, rule)| rule.contains("severity: critical")) {
+        assert!(!rule.contains(" for: "), "{name} would wait again");
+    }
 }
 
 #[test]
@@ -175,7 +184,7 @@ fn words(expression: &str) -> Vec<String> {
         let is_number = word.starts_with(|c: char| c.is_ascii_digit());
         rest = match (word, after.strip_prefix('(')) {
             // A list of labels, not an expression, stands in the parentheses.
-            ("by" | "on" | "group_right" | "group_left", Some(labels)) => {
+            ("by" | "without" | "on" | "group_right" | "group_left", Some(labels)) => {
                 labels.split_once(')').map_or("", |(_, after)| after).to_owned()
             }
             // The name of a function.
