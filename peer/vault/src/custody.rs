@@ -76,7 +76,7 @@ impl Inner {
     pub(crate) fn custodian(&self, signed: &SignedRequest) -> Result<CustodianResponse, Error> {
         let caller: Verified<CustodianHeader> = self.verify(signed)?;
         // Such a vault releases no key, so it must not count as serving.
-        if self.store.recent_writes() == crate::store::Writes::Stalled {
+        if self.store.recent_writes() == crate::pulse::Writes::Stalled {
             let source = std::io::ErrorKind::TimedOut.into();
             return Err(Error::Disk { what: "the key store".to_owned(), source });
         }

@@ -32,6 +32,7 @@ mod pending;
 mod places;
 mod proofs;
 mod protect;
+mod pulse;
 mod quota;
 mod receipts;
 mod recovery;

@@ -133,7 +133,7 @@ impl Inner {
         if has_failed || self.contents.free_bytes()?.is_some() {
             self.contents.try_writing()?;
         }
-        if has_failed || self.store.recent_writes() == crate::store::Writes::Idle {
+        if has_failed || self.store.recent_writes() == crate::pulse::Writes::Idle {
             self.store.probe()?;
             self.suspects.has_store_failed.store(false, Ordering::Relaxed);
         }

@@ -26,11 +26,8 @@
 //! Every part has a fixed alphabet without `/`, so no key can reach into another's range. Rows are small; every write is
 //! synced before it is confirmed.
 
-mod pulse;
-
 use std::ops::ControlFlow;
 use std::path::Path;
-use std::time::Instant;
 
 use carecord_database::{Access, Database};
 use parking_lot::{Mutex, MutexGuard};
@@ -39,9 +36,8 @@ use rocksdb::{Options, PrefixRange, ReadOptions, WriteBatch};
 use crate::Error;
 use crate::claims::Usage;
 use crate::once::Remembered;
+use crate::pulse::{Pulse, Writes};
 use crate::replication::Journal;
-use pulse::Pulse;
-pub(crate) use pulse::Writes;
 
 /// Memory for writes not yet flushed; wraps are small and rare.
 const MEMTABLE_BYTES: usize = 1 << 20;
@@ -60,7 +56,7 @@ pub struct Store {
     /// One at a time: rewriting tables is the dearest thing that a request can cause.
     pub(crate) compactions: Mutex<()>,
     pub(crate) journal: Journal,
-    pulse: Mutex<Pulse>,
+    pulse: Pulse,
 }
 
 // === impl Store ===
@@ -80,7 +76,7 @@ impl Store {
             usage: Mutex::default(),
             compactions: Mutex::default(),
             journal: Journal::new()?,
-            pulse: Mutex::new(Pulse::new(Instant::now())),
+            pulse: Pulse::new(),
         };
         store.resume_journal()?;
         *store.writes.lock() = Remembered::read(&store, now)?;
@@ -136,10 +132,7 @@ impl Store {
             return Ok(());
         }
         let written = self.journal.keys_of(&batch);
-        self.pulse.lock().begin(Instant::now());
-        let outcome = self.db.write_synced(batch);
-        self.pulse.lock().end(Instant::now());
-        outcome?;
+        self.pulse.watch(|| self.db.write_synced(batch))?;
         self.journal.append(written);
         Ok(())
     }
@@ -153,7 +146,7 @@ impl Store {
 
     /// What the recent synced writes show.
     pub(crate) fn recent_writes(&self) -> Writes {
-        self.pulse.lock().writes(Instant::now())
+        self.pulse.writes()
     }
 }
 

@@ -14,6 +14,7 @@ use parking_lot::Mutex;
 
 use super::files::{Draft, Files, Source};
 use crate::Error;
+use crate::pulse::{Pulse, Writes};
 
 /// The folder of files that have no name yet.
 const INCOMING: &str = "incoming";
@@ -29,6 +30,8 @@ struct Root {
     inode: (u64, u64),
     /// Held while a folder is made: nobody names a file in it before its own name is durable.
     making: Mutex<()>,
+    /// The directory can be a volume of its own, which the node's disk probe does not reach.
+    pulse: Pulse,
 }
 
 struct Unnamed {
@@ -54,7 +57,12 @@ impl Disk {
         }
         carecord_files::create_directory(&incoming).map_err(Error::disk(&incoming))?;
         sync_folder(root)?;
-        let root = Root { path: root.to_owned(), inode: inode(root)?, making: Mutex::default() };
+        let root = Root {
+            path: root.to_owned(),
+            inode: inode(root)?,
+            making: Mutex::default(),
+            pulse: Pulse::new(),
+        };
         Ok(Self { root: Arc::new(root) })
     }
 
@@ -85,6 +93,13 @@ impl Files for Disk {
     }
 
     fn create(&self, name: &str, _: u64) -> Result<Box<dyn Draft>, Error> {
+        match self.root.pulse.writes() {
+            Writes::Recent => {}
+            Writes::Idle => self.root.pulse.watch(|| sync_folder(&self.root.path))?,
+            Writes::Stalled => {
+                return Err(Error::disk(&self.root.path)(io::ErrorKind::TimedOut.into()));
+            }
+        }
         let mut random = [0; 16];
         getrandom::fill(&mut random).map_err(|_| Error::Malformed("no randomness"))?;
         let path = self.path(INCOMING).join(hex::encode(random));
@@ -148,15 +163,17 @@ impl Draft for Unnamed {
     }
 
     fn sync(&mut self) -> Result<(), Error> {
-        self.file.sync_all().map_err(Error::disk(&self.path))
+        self.root.pulse.watch(|| self.file.sync_all()).map_err(Error::disk(&self.path))
     }
 
     fn place(self: Box<Self>) -> Result<(), Error> {
         let place = self.root.path.join(&self.name);
         let folder = folder_of(&place);
-        self.root.make(folder)?;
-        fs::rename(&self.path, &place).map_err(Error::disk(&place))?;
-        sync_folder(folder)
+        self.root.pulse.watch(|| {
+            self.root.make(folder)?;
+            fs::rename(&self.path, &place).map_err(Error::disk(&place))?;
+            sync_folder(folder)
+        })
     }
 }
 

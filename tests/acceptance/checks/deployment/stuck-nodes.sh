@@ -68,6 +68,21 @@ leader_with_a_wrong_clock_stops_nobody() {
   eventually carecord network status
 }
 
+# The ciphertexts can be on a volume of their own.
+stalled_ciphertexts_decide_the_verdict() {
+  local writer
+  carecord identity register alice
+  echo "a made-up finding" > finding.txt
+  stall "$(node_field hospital-a data_dir)/vault/contents"
+  carecord record add finding.txt --as alice &> first-write.log &
+  writer=$!
+  eventually has_metric hospital-a 'carecord_records_available{channel="care"}' 0
+  rm "$CARECORD_STALL"
+  wait $writer || true
+  eventually has_metric hospital-a 'carecord_records_available{channel="care"}' 1
+  carecord record add finding.txt --as alice
+}
+
 # With one of four peers down, enough nodes are serving. Only the results show that nothing commits.
 failing_transactions_decide_the_verdict() {
   local available='carecord_records_available{channel="care"}' probes='carecord_probe_transactions_total{channel="care"}'
@@ -120,7 +135,8 @@ outage_begun=$SECONDS
 carecord network up --demo --detach --move-ports
 stalled_leader_steps_aside_and_returns
 leader_with_a_wrong_clock_stops_nobody
+stalled_ciphertexts_decide_the_verdict
 failing_transactions_decide_the_verdict
 stuck_peer_fails_liveness_and_the_watchdog
 CARECORD_DIR=$WORK/other outage_elsewhere_has_restarted_nobody $outage_begun
-echo "a stalled leader stepped aside and returned, one with a wrong clock stopped nobody, a probe decided the verdict, a stuck peer failed its liveness check, and a lost quorum restarted nobody"
+echo "a stalled leader stepped aside and returned, one with a wrong clock stopped nobody, stalled ciphertexts and a probe decided the verdict, a stuck peer failed its liveness check, and a lost quorum restarted nobody"

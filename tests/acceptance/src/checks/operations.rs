@@ -59,8 +59,8 @@ pub(super) const CHECKS: &[Check] = &[
         name: "stuck-nodes",
         group: "operations",
         goal: "A leader with a stalled disk steps aside and returns by itself, and one with a wrong clock stops nobody. \
-               Failing transactions decide the verdict although enough nodes are up. A stuck peer fails its liveness check \
-               and stops its watchdog pings, and a lost quorum restarts nobody",
+               A stalled volume of ciphertexts and failing transactions decide the verdict although enough nodes are up. \
+               A stuck peer fails its liveness check and stops its watchdog pings, and a lost quorum restarts nobody",
         work: |context| Box::pin(deployment::with_node(context, "stuck-nodes")),
     },
     Check {

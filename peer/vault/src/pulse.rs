@@ -1,6 +1,8 @@
-//! Whether the database's synced writes return. Every key release needs one (decision 93).
+//! Whether synced writes return (decision 93). Every key release needs one to the database, and every upload one to a file.
 
 use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
 
 /// Writes are stalled if none has returned for this long.
 const STALLED_AFTER: Duration = Duration::from_secs(20);
@@ -15,30 +17,50 @@ pub(crate) enum Writes {
     Stalled,
 }
 
-pub(super) struct Pulse {
+pub(crate) struct Pulse(Mutex<State>);
+
+struct State {
     under_way: usize,
     /// When a write last returned, or began while no other was under way.
     progress: Instant,
 }
 
 impl Pulse {
-    pub(super) fn new(now: Instant) -> Self {
+    pub(crate) fn new() -> Self {
+        Self(Mutex::new(State::new(Instant::now())))
+    }
+
+    /// Runs a write, and notes when it begins and returns.
+    pub(crate) fn watch<T>(&self, write: impl FnOnce() -> T) -> T {
+        self.0.lock().begin(Instant::now());
+        let outcome = write();
+        self.0.lock().end(Instant::now());
+        outcome
+    }
+
+    pub(crate) fn writes(&self) -> Writes {
+        self.0.lock().writes(Instant::now())
+    }
+}
+
+impl State {
+    fn new(now: Instant) -> Self {
         Self { under_way: 0, progress: now }
     }
 
-    pub(super) fn begin(&mut self, now: Instant) {
+    fn begin(&mut self, now: Instant) {
         if self.under_way == 0 {
             self.progress = now;
         }
         self.under_way += 1;
     }
 
-    pub(super) fn end(&mut self, now: Instant) {
+    fn end(&mut self, now: Instant) {
         self.under_way -= 1;
         self.progress = now;
     }
 
-    pub(super) fn writes(&self, now: Instant) -> Writes {
+    fn writes(&self, now: Instant) -> Writes {
         let waited = now.saturating_duration_since(self.progress);
         match self.under_way {
             0 if waited >= IDLE_AFTER => Writes::Idle,
@@ -55,7 +77,7 @@ mod tests {
     #[test]
     fn writes_that_queue_behind_a_stalled_one_do_not_hide_it() {
         let start = Instant::now();
-        let mut pulse = Pulse::new(start);
+        let mut pulse = State::new(start);
         let morning = start + IDLE_AFTER;
         assert_eq!(pulse.writes(morning), Writes::Idle);
 
