@@ -138,16 +138,18 @@ impl Verdict {
             }
         }
         lines.push(format!("damaged files: {}", self.damaged_files));
-        lines.extend(self.backup.as_ref().map(|BackupStatus { last_unix_s, every, .. }| {
-            let schedule = every.as_ref().map_or_else(
-                || "none is scheduled, see `carecord backup schedule --help`".to_owned(),
-                |it| format!("every {it}"),
-            );
-            format!(
-                "last backup: {}; {schedule}",
-                last_unix_s.map_or_else(|| "never".to_owned(), moment)
-            )
-        }));
+        lines.extend(self.backup.as_ref().map(
+            |BackupStatus { last_unix_s, every, discounted, .. }| {
+                let schedule = every.as_ref().map_or_else(
+                    || "none is scheduled, see `carecord backup schedule --help`".to_owned(),
+                    |it| format!("every {it}"),
+                );
+                format!(
+                    "last backup: {}; {schedule}",
+                    last_unix_s.map_or_else(|| discounted.unwrap_or("never").to_owned(), moment)
+                )
+            },
+        ));
         lines.join("\n")
     }
 }

@@ -33,6 +33,9 @@ pub(crate) struct BackupStatus {
     pub(crate) overdue: bool,
     /// Whether the vault's key or a user's rotated key is newer than the last backup. A restore without it loses records.
     pub(crate) lacks_key: bool,
+    /// Why a backup that was taken does not count.
+    #[serde(skip)]
+    pub(crate) discounted: Option<&'static str>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -57,9 +60,15 @@ impl BackupStatus {
         let deadline_unix_s =
             last_unix_s.or_else(|| created(dir)).unwrap_or(0).saturating_add(age_max);
         let lacks_key = dir.backup_lacks_key();
-        let deadline_unix_s = if lacks_key || is_in_future { 0 } else { deadline_unix_s };
+        let is_missing = recorded.is_none() && every.is_some() && place(dir).is_some();
+        let discounted = match (is_in_future, is_missing) {
+            (true, _) => Some("dated in the future"),
+            (_, true) => Some("missing from its directory"),
+            _ => None,
+        };
+        let deadline_unix_s = if lacks_key || discounted.is_some() { 0 } else { deadline_unix_s };
         let overdue = now_unix_s() > deadline_unix_s;
-        Self { last_unix_s, every, deadline_unix_s, overdue, lacks_key }
+        Self { last_unix_s, every, deadline_unix_s, overdue, lacks_key, discounted }
     }
 }
 
@@ -74,24 +83,30 @@ pub(crate) fn record(dir: &NetworkDir, backup: &Manifest) -> Outcome<()> {
 
 /// Like [`record`], and remembers the directory. A backup that was taken by a command may be moved elsewhere on purpose.
 pub(super) fn record_scheduled(dir: &NetworkDir, backup: &Manifest, folder: &Path) -> Outcome<()> {
+    record(dir, backup)?;
     let place = Place { created_unix_s: backup.created_unix_s, folder: folder.to_owned() };
     let json = serde_json::to_vec(&place).map_err(|error| Failure::file(folder, &error.into()))?;
-    replace_file(&dir.root().join(PLACE_FILE), &json)?;
-    record(dir, backup)
+    replace_file(&dir.root().join(PLACE_FILE), &json)
 }
 
-/// Stops counting the last backup if it was a scheduled one and is gone.
+/// Stops counting the last backup if it was a scheduled one and is gone, and counts it again if its volume is back.
 ///
 /// Only the nodes call this, because other processes need not see the backups' volume.
-pub(crate) fn forget_if_deleted(dir: &NetworkDir) -> Outcome<()> {
-    let Ok(text) = read_text(&dir.root().join(PLACE_FILE)) else { return Ok(()) };
-    let Ok(place) = serde_json::from_str::<Place>(&text) else { return Ok(()) };
-    let is_last = recorded(dir) == Some(place.created_unix_s);
-    if is_last && matches!(place.folder.join(MANIFEST).try_exists(), Ok(false)) {
-        tracing::warn!("the last scheduled backup is no longer in its directory");
-        return remove_if_present(&dir.root().join(FILE));
+pub(crate) fn check_presence(dir: &NetworkDir) -> Outcome<()> {
+    let Some(place) = place(dir) else { return Ok(()) };
+    let file = dir.root().join(FILE);
+    match (recorded(dir), place.folder.join(MANIFEST).try_exists()) {
+        (Some(last), Ok(false)) if last == place.created_unix_s => {
+            tracing::warn!("the last scheduled backup is no longer in its directory");
+            remove_if_present(&file)
+        }
+        (None, Ok(true)) => replace_file(&file, place.created_unix_s.to_string().as_bytes()),
+        _ => Ok(()),
     }
-    Ok(())
+}
+
+fn place(dir: &NetworkDir) -> Option<Place> {
+    serde_json::from_str(&read_text(&dir.root().join(PLACE_FILE)).ok()?).ok()
 }
 
 fn recorded(dir: &NetworkDir) -> Option<i64> {
@@ -123,13 +138,18 @@ mod tests {
     }
 
     #[test]
-    fn a_deleted_scheduled_backup_is_forgotten_unless_a_later_one_was_taken() {
+    fn a_deleted_scheduled_backup_is_forgotten_until_it_is_back_or_a_later_one_is_taken() {
         let root = tempfile::tempdir().unwrap();
         let dir = NetworkDir::new(root.path()).unwrap();
         let folder = root.path().join("backup");
-        let last = || forget_if_deleted(&dir).map(|()| recorded(&dir)).unwrap();
+        let last = || check_presence(&dir).map(|()| recorded(&dir)).unwrap();
         taken_at(1).write(&folder).unwrap();
         record_scheduled(&dir, &taken_at(1), &folder).unwrap();
+        assert_eq!(last(), Some(1));
+        let unmounted = root.path().join("unmounted");
+        std::fs::rename(&folder, &unmounted).unwrap();
+        assert_eq!(last(), None);
+        std::fs::rename(&unmounted, &folder).unwrap();
         assert_eq!(last(), Some(1));
         std::fs::remove_dir_all(&folder).unwrap();
         assert_eq!(last(), None);

@@ -8,7 +8,7 @@ use carecord_monitoring::metrics::BackupMetrics;
 
 use super::background::{host_of, spawn};
 use crate::backup::schedule::{self, Settings};
-use crate::backup::status::{BackupStatus, forget_if_deleted};
+use crate::backup::status::{BackupStatus, check_presence};
 use crate::catch_up;
 use crate::clock::now_unix_s;
 use crate::error::Outcome;
@@ -36,8 +36,7 @@ pub(super) fn start(config_file: &Path, registry: &Registry) {
             if dir.backup_schedule().exists()
                 && let Some(_alone) = schedule::try_lock(&dir)
                 && let Ok(Some(settings)) = Settings::load(&dir)
-                && may_retry(failed_at, &settings)
-                && let Err(failure) = take_if_due(&dir, &settings)
+                && let Err(failure) = take_if_due(&dir, &settings, failed_at)
             {
                 // A cause or a path can contain a user's name.
                 tracing::error!(
@@ -60,8 +59,12 @@ fn is_recent(unix_s: i64, seconds: i64) -> bool {
     (0..seconds).contains(&now_unix_s().saturating_sub(unix_s))
 }
 
-fn take_if_due(dir: &NetworkDir, settings: &Settings) -> Outcome<()> {
-    forget_if_deleted(dir)?;
+fn take_if_due(dir: &NetworkDir, settings: &Settings, failed_at: Option<i64>) -> Outcome<()> {
+    let checked = check_presence(dir);
+    if !may_retry(failed_at, settings) {
+        return Ok(());
+    }
+    checked?;
     let status = BackupStatus::of(dir);
     if status.last_unix_s.is_some_and(|last| is_recent(last, settings.interval_s()))
         && !status.lacks_key
