@@ -132,8 +132,9 @@ pub fn open(
     // This mode silently stops at the first bad record. The check has shown that only an interrupted write can be one.
     options.set_wal_recovery_mode(DBRecoveryMode::PointInTime);
     options.set_paranoid_checks(true);
-    // By default RocksDB appends statistics to `LOG` every ten minutes, even when idle, and never shortens it.
+    // By default RocksDB appends statistics to `LOG` and to a history in memory every ten minutes, even when idle.
     options.set_stats_dump_period_sec(0);
+    options.set_stats_persist_period_sec(0);
     options.set_max_log_file_size(INFO_LOG_BYTES_MAX);
     options.set_keep_log_file_num(INFO_LOGS_MAX);
     let db = match access {
