@@ -166,6 +166,10 @@ fn clock_problem(ahead_ms: i64) -> Option<String> {
 }
 
 impl Seen {
+    pub(crate) fn has_wrong_clock(&self) -> bool {
+        self.clock_ahead_ms.and_then(clock_problem).is_some()
+    }
+
     fn differs_from(&self, other: &Self) -> bool {
         let (Some(own), Some(other)) = (&self.tip, &other.tip) else { return false };
         let commit_hashes = own.commit_hash.as_ref().zip(other.commit_hash.as_ref());

@@ -97,16 +97,19 @@ impl Status {
         if problems.is_empty() {
             return Ok(());
         }
-        let hint = if is_only_verdict {
+        let is_clock_off = shown.members.values().flatten().any(Seen::has_wrong_clock);
+        let hint = if is_clock_off {
+            "the members' clocks differ, which can cause the other problems. See `carecord explain CarecordClockWrong`"
+        } else if is_only_verdict {
             "the nodes are running. Their logs give the cause, and docs/operate/monitoring.md explains the verdict"
         } else if is_only_homes {
             "the nodes are healthy. See `carecord explain CarecordHomeChannelLagging`"
         } else if is_rest_healthy {
             "the nodes are healthy, and keep trying to start the chaincode. Fix its builder, or deploy a corrected version"
         } else if are_nodes_healthy {
-            "the nodes are healthy. Look at the service's log, and see `carecord explain CarecordServiceDown`"
+            "the nodes are healthy. Look at the service's log, and see `carecord explain CarecordServiceDown` or `CarecordServiceUnhealthy`"
         } else if lack.is_some() {
-            "`carecord network up` starts this host's nodes. If the members' certificates have an unknown issuer, see `carecord network refresh --help`; if most orderers are lost for good, docs/operate/recovery.md has the way back"
+            "each member starts its own nodes with `carecord network up`. If the members' certificates have an unknown issuer, see `carecord network refresh --help`; if most orderers are lost for good, docs/operate/recovery.md has the way back"
         } else if status.nodes.iter().all(|node| node.problem.is_none()) {
             "this host's nodes are running. `carecord network check` tests the connections to the others"
         } else if problems.iter().any(|it| it.contains("catching up")) {
