@@ -263,6 +263,10 @@ impl Ledger for OwnLedger {
         Some(self.rows(channel, (start, end), limit)?.into_iter().map(|(key, _)| key).collect())
     }
 
+    fn channels(&self) -> Vec<String> {
+        self.0.channels().iter().map(|channel| channel.id().to_owned()).collect()
+    }
+
     fn time(&self, channel: &str) -> Option<i64> {
         let channel = self.0.channel(channel)?;
         let newest = channel.ledger().height().checked_sub(1)?;

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use carecord_health::access::CLOCK_SKEW;
 use carecord_health::home;
 use carecord_proto::carecord::vault::CustodianResponse;
 use carecord_sdk::vault::{PeerAt, Vault};
@@ -135,7 +136,13 @@ async fn serving_vaults<'a>(
         let at =
             PeerAt { channel: session.connect(peer, reader).ok()?, address: peer.address.clone() };
         let vault = Vault::new(&at, &peer.msp_id, &channel.name, session.signer(reader).ok()?);
-        let status = tokio::time::timeout(VAULT_TIMEOUT, Box::pin(vault.status())).await;
+        let status = tokio::time::timeout(VAULT_TIMEOUT, Box::pin(vault.status()));
+        let (status, introduction) = join(status, members::probe(session, peer)).await;
+        // Such a vault releases no key to a client with this host's clock.
+        let clock_ahead_ms = introduction.ok().and_then(|found| found.clock_ahead_ms);
+        if clock_ahead_ms.is_some_and(|ahead| ahead < -CLOCK_SKEW * 1_000) {
+            return None;
+        }
         Some((peer.name.as_str(), status.ok()?.ok()?))
     });
     futures::future::join_all(asking).await.into_iter().flatten().collect()

@@ -194,6 +194,9 @@ mod tests {
         fn health_range(&self, _: &str, _: &str, _: &str) -> Option<Vec<(String, Vec<u8>)>> {
             None
         }
+        fn channels(&self) -> Vec<String> {
+            Vec::new()
+        }
         fn time(&self, _: &str) -> Option<i64> {
             None
         }

@@ -17,7 +17,7 @@ use crate::chart::ids;
 use crate::limits::{CARD_BYTES_MAX, WRAPS_PER_REQUEST};
 use crate::once::Once;
 use crate::refusals::{MORE, Reason};
-use crate::requests::{Asked, id, kid};
+use crate::requests::{Asked, id, kid, time_of_release};
 use crate::service::{Inner, now};
 use crate::wraps::{Mark, Named, Storing};
 
@@ -40,7 +40,8 @@ impl Inner {
             Step::Release(CardsAsked { transaction_id: ref tx_id, ids }) => {
                 let records = ids.into_iter().map(id).collect::<Result<Vec<_>, _>>()?;
                 let (record, recipient) = (&id(MORE.to_owned())?, &kid(recipient_kid)?);
-                let asked = Asked { channel, record, recipient, tx_id, by, now: now() };
+                let now = time_of_release(once.at.seconds)?;
+                let asked = Asked { channel, record, recipient, tx_id, by, now };
                 answer.released =
                     self.shown(&asked, &records).map_err(|why| self.refuse(&asked, why))?;
             }

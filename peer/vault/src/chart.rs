@@ -20,8 +20,8 @@ use crate::limits::{
 use crate::receipts::hash;
 use crate::recovery::pending::PendingVersion;
 use crate::refusals::{MORE, Reason};
-use crate::requests::{Asked, id, kid, unless_empty};
-use crate::service::{Inner, now};
+use crate::requests::{Asked, id, kid, time_of_release, unless_empty};
+use crate::service::Inner;
 use crate::wraps::Which;
 
 /// The part of an authorised request that needs other vaults.
@@ -47,12 +47,14 @@ impl Inner {
             }
             Step::Release(ref tx_id) => {
                 let (record, recipient) = (&id(MORE.to_owned())?, &kid(recipient_kid)?);
-                let asked = Asked { channel, record, recipient, tx_id, by, now: now() };
+                let now = time_of_release(once.at.seconds)?;
+                let asked = Asked { channel, record, recipient, tx_id, by, now };
                 answer.released = self.release(&asked).map_err(|why| self.refuse(&asked, why))?;
             }
             Step::ReleaseEach(ref tx_id) => {
                 let (record, recipient) = (&id(MORE.to_owned())?, &kid(recipient_kid)?);
-                let asked = Asked { channel, record, recipient, tx_id, by, now: now() };
+                let now = time_of_release(once.at.seconds)?;
+                let asked = Asked { channel, record, recipient, tx_id, by, now };
                 answer.released =
                     self.release_each(&asked).map_err(|why| self.refuse(&asked, why))?;
             }

@@ -22,8 +22,8 @@ use crate::VaultService;
 use crate::caller::Verified;
 use crate::quota::Quota;
 use crate::refusals::Reason;
-use crate::requests::{Asked, id, kid};
-use crate::service::{Inner, now};
+use crate::requests::{Asked, id, kid, time_of_release};
+use crate::service::Inner;
 
 /// The key pair of a vault as custodian; made at its first start, readable by its owner only.
 ///
@@ -125,7 +125,7 @@ impl Inner {
             recipient: &recipient,
             tx_id: transaction_id,
             by: &caller.key,
-            now: now(),
+            now: time_of_release(caller.header.timestamp)?,
         };
         let share = self.share(&asked, &caller.msp_id);
         share.map_err(|reason| self.refuse(&asked, reason))

@@ -12,6 +12,11 @@ pub enum Error {
     /// The request's time is off.
     #[error("CR-VLT-042 the request's time is more than 15 minutes off; check the clocks")]
     OutsideWindow,
+    /// A request for a key comes from a clock that is too far ahead.
+    #[error(
+        "CR-VLT-042 no key is released, because the client's clock is over a minute ahead of the vault's; check the clocks"
+    )]
+    ClockAhead,
     /// Not permitted, or nothing there: one and the same answer.
     #[error("CR-VLT-031 no access; submit records:Open with an active consent, then ask again")]
     Denied,
@@ -147,6 +152,7 @@ impl From<Error> for tonic::Status {
         match error {
             Error::Malformed(_)
             | Error::OutsideWindow
+            | Error::ClockAhead
             | Error::OtherVault { .. }
             | Error::TooManyWraps
             | Error::OtherShare

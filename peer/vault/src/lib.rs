@@ -107,6 +107,9 @@ pub trait Ledger: Send + Sync + 'static {
     }
     /// The time of the newest committed block, as its last valid transaction tells, in seconds since 1970; `None` if unknown.
     fn time(&self, channel: &str) -> Option<i64>;
+
+    /// The channels that the peer has joined.
+    fn channels(&self) -> Vec<String>;
     /// Whom the peer signs as: receipts, and requests to other vaults.
     fn signer(&self) -> Arc<dyn Signer>;
     /// The number of blocks that the peer has committed on a channel; 0 if unknown.

@@ -4,7 +4,7 @@
 //! which it would be accepted, also over a restart: its row is written in one batch with what the request did.
 //!
 //! A clock that is set back brings dropped requests into the window again. The periods of dropped requests therefore stay closed.
-//! One latest time would be simpler, but a clock that was months ahead would then stop all writes for months.
+//! So that a wrong clock closes no period that is still to come, a row is dropped only when the ledger's time has passed it too.
 
 use std::collections::{BTreeMap, HashMap};
 use std::ops::ControlFlow;
@@ -79,7 +79,6 @@ impl Moment {
 impl Remembered {
     /// What the database remembers that still counts.
     pub(crate) fn read(store: &Store, now: i64) -> Result<Self, Error> {
-        forget_before(store, horizon(now))?;
         let mut read = Self::default();
         store.each_from(PREFIX, &bound(horizon(now)), &mut |key, _| {
             if let Some((at, caller)) = parse(key) {
@@ -98,7 +97,7 @@ impl Remembered {
         now: i64,
         batch: &mut WriteBatch,
     ) -> Result<(), Error> {
-        self.forget(store, now)?;
+        self.minutes = self.minutes.split_off(&horizon(now).div_euclid(MINUTE));
         let at = once.at.seconds;
         if at < horizon(now)
             || dropped(store, &hour_key(at))?
@@ -121,23 +120,16 @@ impl Remembered {
         Ok(())
     }
 
-    /// Drops the minutes that have left the window.
-    fn forget(&mut self, store: &Store, now: i64) -> Result<(), Error> {
-        let first = horizon(now).div_euclid(MINUTE);
-        if self.minutes.first_key_value().is_some_and(|(minute, _)| *minute < first) {
-            forget_before(store, first * MINUTE)?;
-            self.minutes = self.minutes.split_off(&first);
-        }
-        Ok(())
-    }
-
     fn count(&mut self, at: i64, caller: KeyHash) {
         let minute = self.minutes.entry(at.div_euclid(MINUTE)).or_default();
         *minute.entry(caller).or_default() += 1;
     }
 }
 
-fn forget_before(store: &Store, seconds: i64) -> Result<(), Error> {
+/// Drops the requests that have left the window at a time which the ledger confirms.
+pub(crate) fn forget_requests(store: &Store, confirmed: i64) -> Result<(), Error> {
+    let seconds = horizon(confirmed);
+    let _writing = store.writing();
     let (mut batch, mut hours) = (WriteBatch::default(), BTreeMap::new());
     store.each(PREFIX, |key, _| {
         let Some((at, _)) = parse(key).filter(|(at, _)| *at < seconds) else {
@@ -146,6 +138,9 @@ fn forget_before(store: &Store, seconds: i64) -> Result<(), Error> {
         hours.entry(hour_key(at)).or_insert((at, at)).1 = at;
         Ok(ControlFlow::Continue(()))
     })?;
+    if hours.is_empty() {
+        return Ok(());
+    }
     for (key, (first, last)) in hours {
         let [from, to] = dropped(store, &key)?.unwrap_or([first, last]);
         batch.put(key, [first.min(from), last.max(to)].map(i64::to_be_bytes).concat());
@@ -220,6 +215,7 @@ mod tests {
         let late = end + MINUTE;
         assert!(matches!(serve(&store, &once(1, begin), late), Err(Error::OutsideWindow)));
         serve(&store, &once(1, late), late).unwrap();
+        forget_requests(&store, late).unwrap();
         assert_eq!(rows(&store), 1, "what has left the window takes no room");
     }
 
@@ -230,11 +226,25 @@ mod tests {
         let store = Store::open(dir.path(), right).unwrap();
         for now in [right, ahead, ahead + HOUR] {
             serve(&store, &once(1, now), now).unwrap();
+            forget_requests(&store, now).unwrap();
         }
         drop(store);
         let store = Store::open(dir.path(), right).unwrap();
         assert!(matches!(serve(&store, &once(1, right), right), Err(Error::OutsideWindow)));
         serve(&store, &once(2, right + 1), right + 1).unwrap();
+    }
+
+    #[test]
+    fn a_clock_that_was_ahead_of_the_ledger_closes_no_period() {
+        let dir = tempfile::tempdir().unwrap();
+        let right = 10 * HOUR;
+        let store = Store::open(dir.path(), right).unwrap();
+        for now in [right, right + 10 * MINUTE, right + 24 * HOUR] {
+            serve(&store, &once(1, now), now).unwrap();
+            forget_requests(&store, right).unwrap();
+        }
+        assert!(matches!(serve(&store, &once(1, right), right), Err(Error::Replayed)));
+        serve(&store, &once(2, right + MINUTE), right + MINUTE).unwrap();
     }
 
     #[test]

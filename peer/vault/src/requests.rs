@@ -48,7 +48,7 @@ impl Inner {
             recipient: &recipient,
             tx_id: transaction_id,
             by: &caller.key,
-            now: now(),
+            now: time_of_release(caller.header.timestamp)?,
         };
         self.wrap(&asked).map_err(|reason| self.refuse(&asked, reason))
     }
@@ -196,6 +196,18 @@ impl Inner {
     }
 }
 
+/// The vault's time, for a request for keys that was signed at `signed_at`.
+///
+/// An access that is dated further ahead would be denied, and its reader would take that for a missing key.
+pub(crate) fn time_of_release(signed_at: i64) -> Result<i64, Error> {
+    let now = now();
+    if signed_at.saturating_sub(now) > access::CLOCK_SKEW {
+        Err(Error::ClockAhead)
+    } else {
+        Ok(now)
+    }
+}
+
 pub(crate) fn id(text: String) -> Result<Id, Error> {
     Id::new(text).ok_or(Error::Malformed("id of a record, data key or person"))
 }
@@ -209,4 +221,16 @@ pub(crate) fn unless_empty<T>(
     parse: fn(String) -> Result<T, Error>,
 ) -> Result<Option<T>, Error> {
     if text.is_empty() { Ok(None) } else { parse(text).map(Some) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_reader_whose_clock_is_ahead_is_told_so_and_one_whose_clock_is_behind_is_served() {
+        assert!(matches!(time_of_release(now() + 600), Err(Error::ClockAhead)));
+        assert!(time_of_release(now() + access::CLOCK_SKEW).is_ok());
+        assert!(time_of_release(now() - 600).is_ok());
+    }
 }

@@ -7,6 +7,7 @@ use carecord_health::ids::ContentId;
 use crate::Error;
 use crate::claims::Claim;
 use crate::limits::REQUEST_WINDOW_SECONDS;
+use crate::once::forget_requests;
 use crate::service::Inner;
 use crate::uploads::is_named;
 
@@ -36,6 +37,9 @@ impl Inner {
     /// Looks at every content that no record named yet and at those of erased records, and forgets what no request can repeat.
     pub(crate) fn sweep(&self, erasures: Erasures, now: i64) -> Result<Swept, Error> {
         self.store.forget(now)?;
+        let channels = self.ledger.channels();
+        let confirmed = channels.iter().map(|channel| self.confirmed_time(channel, now)).max();
+        forget_requests(&self.store, confirmed.unwrap_or(0))?;
         self.store.forget_refusals(now, |channel| self.confirmed_time(channel, now))?;
         self.sweep_pending(now)?;
         let (mut swept, mut indexed) = (Swept::default(), BTreeSet::new());

@@ -136,6 +136,10 @@ impl Ledger for View {
         Some(rows.map(|((_, key), value)| (key.clone(), value.value.to_vec())).collect())
     }
 
+    fn channels(&self) -> Vec<String> {
+        vec![CHANNEL.to_owned()]
+    }
+
     fn time(&self, _: &str) -> Option<i64> {
         *self.peer.time.lock().unwrap()
     }

@@ -190,5 +190,6 @@ async fn harm(
             .extend(disagreements.into_iter().map(|it| format!("during {fault:?}: {it}")));
         nemesis.end(&fault).await.map_err(|it| it.at(format!("after {fault:?}")))?;
     }
+    nemesis.await_latest_time().await;
     Ok(())
 }

@@ -197,7 +197,7 @@ impl Cluster {
         let started = self.lab().await.shell(host, &script)?.start()?;
         let said = started.end(PATIENCE).await;
         let outcome = said.as_ref().map_or_else(Failure::placed_cause, |it| {
-            if it.ok { "ok".to_owned() } else { it.err.replace('\n', " ") }
+            format!("{}{}", if it.ok { "ok " } else { "" }, it.err.replace('\n', " "))
         });
         self.note(format!("{host}, since {:.1}: {step}: {outcome}", begun.as_secs_f64()));
         said

@@ -2,7 +2,7 @@
 
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use carecord::error::{Failure, Outcome};
 use rand::Rng;
@@ -46,7 +46,9 @@ const STALL_GRACE: Duration = Duration::from_secs(30);
 const STALL_S: std::ops::Range<u64> = 5..45;
 /// Seconds without a client. That is longer than idle streams and quiet ledgers wait.
 const SILENCE_S: std::ops::Range<u64> = 25..75;
-/// Seconds by which a clock is ahead. Nodes accept a difference of 15 minutes.
+/// Nodes accept a smaller difference between clocks.
+const ACCEPTED_OFFSET_S: i64 = 15 * 60;
+/// Seconds by which a clock is ahead.
 const CLOCK_OFFSETS_S: [i64; 7] = [120, -120, 1_200, -1_200, 86_400, -86_400, 30 * 86_400];
 /// Seconds for which the load meets a wrong clock before the verdicts are compared.
 const WRONG_CLOCK_S: std::ops::Range<u64> = 5..20;
@@ -62,6 +64,8 @@ pub(super) struct Fault {
     kind: Kind,
     host: &'static str,
     comeback: String,
+    /// By how many seconds the host's clock is ahead.
+    offset_s: i64,
 }
 
 impl Fault {
@@ -74,13 +78,15 @@ pub(super) struct Nemesis<'a> {
     cluster: &'a Cluster,
     /// The two witnesses of each home channel that take turns. The first is in office.
     turns: [[&'static str; 2]; HOMES.len()],
+    /// When the true time will have passed every time that the other hosts have accepted from a wrong clock.
+    latest_time: Instant,
 }
 
 impl<'a> Nemesis<'a> {
     /// Every host has a backup from before the load's first operations.
     pub(super) async fn new(cluster: &'a Cluster) -> Outcome<Self> {
         cluster.together(HOSTS.map(|(host, ..)| (host, format!("soon back_up {host}")))).await?;
-        Ok(Self { cluster, turns: HOMES.map(|it| it.2) })
+        Ok(Self { cluster, turns: HOMES.map(|it| it.2), latest_time: Instant::now() })
     }
 
     pub(super) async fn begin(&mut self, kind: Kind, rng: &mut StdRng) -> Outcome<Fault> {
@@ -90,6 +96,7 @@ impl<'a> Nemesis<'a> {
             cluster.attempt(host, &format!("back_up {host}")).await?;
         }
         cluster.note(format!("FAULT {kind:?} {host}"));
+        let mut offset_s = 0;
         let comeback = match kind {
             Kind::Kill => cluster.run(host, "signal KILL").await.map(|_| "start".to_owned())?,
             Kind::Pause => {
@@ -121,7 +128,7 @@ impl<'a> Nemesis<'a> {
                 "end_stall".to_owned()
             }
             Kind::WrongClock => {
-                let offset_s = CLOCK_OFFSETS_S[choice % CLOCK_OFFSETS_S.len()];
+                offset_s = CLOCK_OFFSETS_S[choice % CLOCK_OFFSETS_S.len()];
                 cluster.set_clock(host, offset_s)?;
                 last(rng.random_range(WRONG_CLOCK_S)).await;
                 "true".to_owned()
@@ -132,14 +139,28 @@ impl<'a> Nemesis<'a> {
                 "true".to_owned()
             }
         };
-        Ok(Fault { kind, host, comeback })
+        Ok(Fault { kind, host, comeback, offset_s })
     }
 
-    pub(super) async fn end(&self, Fault { kind, host, comeback }: &Fault) -> Outcome<()> {
+    /// A grant begins at the time that its patient's clock showed, so it cannot be expected to work before then.
+    pub(super) async fn await_latest_time(&self) {
+        tokio::time::sleep_until(self.latest_time.into()).await;
+    }
+
+    pub(super) async fn end(
+        &mut self,
+        Fault { kind, host, comeback, offset_s }: &Fault,
+    ) -> Outcome<()> {
         match kind {
             Kind::Partition => self.cluster.lab().await.set(host, Line::Whole),
             Kind::FullDisk => self.resize(host, ROOMY).await?,
-            Kind::WrongClock => self.cluster.set_clock(host, 0)?,
+            Kind::WrongClock => {
+                self.cluster.set_clock(host, 0)?;
+                if (1..ACCEPTED_OFFSET_S).contains(offset_s) {
+                    let ahead = Duration::from_secs(offset_s.unsigned_abs());
+                    self.latest_time = Instant::now() + ahead;
+                }
+            }
             Kind::Silence => self.cluster.is_silent.set(false),
             _ => {}
         }
