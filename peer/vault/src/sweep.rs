@@ -8,7 +8,7 @@ use crate::Error;
 use crate::claims::Claim;
 use crate::limits::REQUEST_WINDOW_SECONDS;
 use crate::once::forget_requests;
-use crate::service::Inner;
+use crate::service::{Inner, now};
 use crate::uploads::is_named;
 
 /// What a sweep found.
@@ -37,9 +37,7 @@ impl Inner {
     /// Looks at every content that no record named yet and at those of erased records, and forgets what no request can repeat.
     pub(crate) fn sweep(&self, erasures: Erasures, now: i64) -> Result<Swept, Error> {
         self.store.forget(now)?;
-        let channels = self.ledger.channels();
-        let confirmed = channels.iter().map(|channel| self.confirmed_time(channel, now)).max();
-        forget_requests(&self.store, confirmed.unwrap_or(0))?;
+        self.forget_requests()?;
         self.store.forget_refusals(now, |channel| self.confirmed_time(channel, now))?;
         self.sweep_pending(now)?;
         let (mut swept, mut indexed) = (Swept::default(), BTreeSet::new());
@@ -72,6 +70,13 @@ impl Inner {
         self.metrics.removed.with_label_values(&["erased"]).inc_by(erased);
         self.tell_usage();
         Ok(swept)
+    }
+
+    /// Goes by the clock that admits requests, whatever time the sweep was given.
+    fn forget_requests(&self) -> Result<(), Error> {
+        let channels = self.ledger.channels();
+        let confirmed = channels.iter().map(|channel| self.confirmed_time(channel, now())).max();
+        forget_requests(&self.store, confirmed.unwrap_or(0))
     }
 
     /// Looks only for what records name by now.

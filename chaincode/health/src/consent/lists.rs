@@ -141,7 +141,7 @@ fn of_caller(context: &mut Context<'_>, id: &Id) -> Result<(Record, Subject), Co
     }
 }
 
-/// The author's records office, the patient and everyone who could read such a record now, with their keys. `billed` is the record
+/// The author's records office, the patient and everyone who may read such a record, with their keys. `billed` is the record
 /// as those see it who read for payment.
 fn readers(
     context: &mut Context<'_>,
@@ -183,18 +183,27 @@ fn recipient(reader: Subject) -> Option<Recipient> {
     Some(Recipient { subject: reader.id, key })
 }
 
-/// Whether a patient's grants let somebody read a record for any purpose of their role.
+/// Whether a patient's grants let somebody read a record for any purpose of their role, now or when a permit begins.
+///
+/// Keys are delivered when a permit is given, and nobody is there to do it when the permit begins. To a caller whose clock is
+/// behind, every new permit is one that begins later.
 pub(crate) fn reads(
     reader: &Reader,
     (owner, grants): (&Id, &[Grant]),
     (record, billed): (&Facts, &Facts),
     now: i64,
 ) -> bool {
-    purposes_of(reader.role).iter().any(|&purpose| {
-        let record = if purpose == Purpose::Payment { billed } else { record };
-        let question = Question { reader, owner, record, verb: Verb::Read, purpose, now };
-        decide(&question, grants).decision == Decision::Permit
-    })
+    let reads_at = |now: i64| {
+        purposes_of(reader.role).iter().any(|&purpose| {
+            let record = if purpose == Purpose::Payment { billed } else { record };
+            let question = Question { reader, owner, record, verb: Verb::Read, purpose, now };
+            decide(&question, grants).decision == Decision::Permit
+        })
+    };
+    let begins_later = |grant: &&Grant| {
+        grant.effect == Effect::Permit && grant.revoked.is_none() && grant.from > now
+    };
+    reads_at(now) || grants.iter().filter(begins_later).any(|grant| reads_at(grant.from))
 }
 
 /// `ListMine(after, limit)`: those that were put aside come last.

@@ -229,6 +229,28 @@ fn recipients_are_the_patient_and_whoever_could_read_the_new_record() {
     town.refused(&doctor.identity, &args, "CR-CC-030");
 }
 
+#[test]
+fn a_permit_that_begins_later_gets_keys_and_keeps_them_when_another_ends() {
+    let mut town = Town::new();
+    people!(town: patient, doctor);
+    add_record(&mut town, &patient, &patient.id);
+    let from = town.ledger.now + 120;
+    let permit = json!({"id": random_id(), "grantee": {"subject": doctor.id}, "verbs": ["read"],
+                        "purposes": ["TREAT"], "from": from, "until": from + YEAR});
+    let permit: Grant = town.ok(&patient.identity, &["consent:Grant", &permit.to_string()]);
+
+    let recipients_and_closed = |town: &mut Town| {
+        let recipients: Vec<Recipient> =
+            town.ok(&patient.identity, &["consent:Recipients", &patient.id, "[]"]);
+        let closed: Page<Value> =
+            town.ok(&patient.identity, &["records:ListClosedTo", &doctor.id, "", "10"]);
+        (recipients.len(), closed.items.len())
+    };
+    assert_eq!(recipients_and_closed(&mut town), (2, 0));
+    let _: Value = town.ok(&patient.identity, &["consent:Revoke", permit.id.as_str()]);
+    assert_eq!(recipients_and_closed(&mut town), (1, 1));
+}
+
 /// A simulation stays valid only if it has not read what changed before its commit.
 #[test]
 fn recipients_are_found_without_reading_a_hospitals_patients() {

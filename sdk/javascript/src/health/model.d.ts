@@ -32,7 +32,7 @@ export interface Contracts {
     history(recordId: string, purpose: Purpose): Promise<Version[]>;
     /** Lists the calling patient's records. For patient. */
     listMine(after: string, limit: number): Promise<Page<Record>>;
-    /** Lists the calling patient's records that no grant lets a given reader open. For patient. */
+    /** Lists the calling patient's records that no grant lets a given reader open, now or later. For patient. */
     listClosedTo(subjectId: string, after: string, limit: number): Promise<Page<Record>>;
     /** Lists the records that the caller could open for a purpose. For patient, practitioner, insurer, researcher. */
     listForMe(purpose: Purpose, after: string, limit: number): Promise<Page<Record>>;

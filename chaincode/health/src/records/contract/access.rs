@@ -126,7 +126,7 @@ pub(super) fn reading(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "ListClosedTo",
-                "lists the calling patient's records that no grant lets a given reader open",
+                "lists the calling patient's records that no grant lets a given reader open, now or later",
                 &["subjectId", "after", "limit"],
                 list::closed_to,
             )

@@ -125,7 +125,7 @@ pub fn list_mine(after: &str, limit: u32) -> Call<model::page::Page<model::model
     Call::evaluate("records:ListMine", vec![encode(after), encode(limit)])
 }
 
-/// Lists the calling patient's records that no grant lets a given reader open.
+/// Lists the calling patient's records that no grant lets a given reader open, now or later.
 ///
 /// Roles: `patient`.
 /// The call evaluates `records:ListClosedTo`.
