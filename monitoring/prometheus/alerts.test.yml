@@ -687,6 +687,34 @@ tests:
         exp_samples:
           - {value: 1, labels: '{alertname="CarecordRecordsUnavailable", organisation="A"}'}
 
+  - name: the only peer is down, and its CA runs
+    interval: 1m
+    input_series:
+      - {series: 'up{job="peer_peer", node="peer", organisation="A"}', values: 1x2 0x7}
+      - {series: 'up{job="peer_ca", node="ca", organisation="A", component="ca"}', values: 1x10}
+      - {series: 'carecord_reachable{job="peer_ca", node="ca", organisation="A", component="ca"}', values: 1x10}
+    promql_expr_test:
+      - expr: *pages
+        eval_time: 6m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordRecordsUnavailable", organisation="A"}'}
+
+  - name: a vault with lost records restarts while another holder is down, and then they are acknowledged
+    interval: 1m
+    input_series:
+      - {series: 'up{job="peer_peer", node="peer", organisation="A"}', values: 1x30}
+      - {series: 'carecord_vault_unrepairable_records{job="peer_peer", node="peer", organisation="A"}', values: 3x9 0x20}
+      - {series: 'carecord_vault_unchecked_channels{job="peer_peer", node="peer", organisation="A"}', values: 0x9 1x4 0x15}
+      - {series: 'carecord_vault_short_records{job="peer_peer", node="peer", organisation="A"}', values: 3x9 0x4 3x9 0x5}
+    promql_expr_test:
+      - expr: *pages
+        eval_time: 24m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordDataDamaged", organisation="A"}'}
+      - expr: *pages
+        eval_time: 27m
+        exp_samples: []
+
   - name: a peer that restarts during an outage does not end the page
     interval: 1m
     input_series:

@@ -23,16 +23,25 @@ groups:
             max by (organisation, channel) (last_over_time(carecord_records_available{channel!~".+-circle-[0-9a-f]{32}"}[1m])) == 0
             or
               0 * max by (channel) (ALERTS{alertname="CarecordOrdererNoLeader", channel!~".+-circle-[0-9a-f]{32}"})
-              unless on () (last_over_time(carecord_records_available[1m]) or max by (organisation) (up{job=~"peer.*"}) == 0)
+              unless on () (
+                last_over_time(carecord_records_available[1m]) or max by (organisation) (up{job=~"peer.*", component!="ca"}) == 0)
           ) unless on (channel) carecord_channel_info{kind="circle"}
           or
-            max by (organisation) (up{job=~"peer.*"} * (carecord_reachable or up)) == 0
+            max by (organisation) (up{job=~"peer.*", component!="ca"} * (carecord_reachable or up)) == 0
 
-      # A node that is down exports nothing, so the next two rules repeat their own last value. They write it again at each
+      # A node that is down exports nothing, so the next three rules repeat their own last value. They write it again at each
       # evaluation, so the window limits only how long Prometheus itself may be down. A node finds its damage again after a start.
+      # A vault finds a lost record again only when every holder answers. Until then it counts the record as short.
+      - record: carecord:lost
+        expr: |-
+          carecord_vault_unrepairable_records > 0
+          or last_over_time(carecord:lost[7d])
+            and (up == 0 or carecord_vault_unchecked_channels > 0 or carecord_vault_short_records > 0 or carecord_vault_short_contents > 0)
+          or 0 * carecord_vault_unrepairable_records
+
       - record: carecord:damaged
         expr: |-
-          carecord_damaged_logs > 0 or carecord_vault_damaged_contents > 0 or carecord_vault_unrepairable_records > 0
+          carecord_damaged_logs > 0 or carecord_vault_damaged_contents > 0 or carecord:lost > 0
           or last_over_time(carecord:damaged[7d]) and (up == 0 or time() - process_start_time_seconds < 120)
           or 0 * up
 
@@ -48,7 +57,7 @@ groups:
           count by (organisation) (
             carecord:care_unavailable
             or last_over_time(carecord:page{fault="records"}[7d]) == 1
-              and on (organisation) time() - process_start_time_seconds{job=~"peer.*"} < 120
+              and on (organisation) time() - process_start_time_seconds{job=~"peer.*", component!="ca"} < 120
               unless on (organisation) carecord_records_available)
 
       - record: carecord:fault

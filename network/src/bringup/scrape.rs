@@ -120,11 +120,13 @@ fn nodes_job(dir: &NetworkDir, organisation: &OrganisationEntry, nodes: &[&NodeE
         } else {
             format!("peer_{}", node.name)
         };
+        // A CA's job is named like a peer's, and the alerts must not take it for one.
+        let component = if node.role == "ca" { ", component: ca" } else { "" };
         line(&mut text, format_args!("      - targets: [{}]", quoted(&node.operations_address)));
         line(
             &mut text,
             format_args!(
-                "        labels: {{ job: {label}, node: {}, organisation: {} }}",
+                "        labels: {{ job: {label}, node: {}, organisation: {}{component} }}",
                 node.name, node.organisation
             ),
         );
