@@ -193,6 +193,12 @@ pub(crate) fn finish_restore(dir: &NetworkDir, file: &NetworkFile) -> Outcome<()
     unfinished::clear(dir)
 }
 
+/// Whether a vault here has a record that no vault can complete.
+pub(crate) fn has_lost_records(file: &NetworkFile) -> bool {
+    let mut metrics = file.nodes_of("peer").map(metrics_of);
+    metrics.any(|text| gauge(&text, "carecord_vault_unrepairable_records") > Some(0))
+}
+
 /// Only a peer sees its own results, so it reports them in its metrics.
 fn note_failed_probes(channels: &mut [Channel], metrics: &[(&NodeEntry, String)]) {
     for channel in channels {

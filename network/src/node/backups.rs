@@ -41,7 +41,7 @@ pub(super) fn start(config_file: &Path, registry: &Registry) {
                 // A cause or a path can contain a user's name.
                 tracing::error!(
                     code = failure.code(),
-                    "a scheduled backup failed; repeat the command `carecord backup schedule --to ...` to see the cause"
+                    "a scheduled backup failed; check that its volume is mounted, and then repeat the command `carecord backup schedule --to ...` to see the cause"
                 );
                 failed_at = Some(now_unix_s());
             }

@@ -207,6 +207,9 @@ async fn await_vault(dir: &NetworkDir, file: &NetworkFile, timeout: Duration, ou
         ));
     } else {
         output.note("the restore is finished");
+        if verdict::has_lost_records(file) {
+            output.warning("some records could not be recovered. `carecord vault lost` lists them");
+        }
     }
 }
 

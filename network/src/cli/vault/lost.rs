@@ -49,7 +49,7 @@ impl Lost {
 /// One row for each record.
 fn text(findings: &[Finding]) -> String {
     if findings.is_empty() {
-        return "no vault reports a lost record".to_owned();
+        return "no vault that answered reports a lost record".to_owned();
     }
     let row = |findings: &[Finding]| {
         let state = match findings.iter().map(|finding| finding.state).max() {
