@@ -49,7 +49,8 @@ const CREATE_HOME: &str = "carecord home create HospitalA --witness Insurer,Rese
 const ACCEPT_HOME: &str =
     "until carecord home accept HospitalA --witness Insurer,Research; do sleep 1; done";
 const CREATE_CIRCLE: &str = "carecord circle create HospitalA --out HospitalA.circle";
-const JOIN_CIRCLE: &str = "carecord circle join HospitalA.circle";
+const JOIN_CIRCLE: &str =
+    "until test -s HospitalA.circle; do sleep 1; done; carecord circle join HospitalA.circle";
 /// Has a result when the first hospital's three channels work, and have their descriptions.
 const ALL_AVAILABLE: &str = r#"count(carecord_records_available == 1 and on (channel) carecord_channel_info{description=~"the main channel care|the home channel of HospitalA|the circle of (HospitalA and Insurer|Insurer and HospitalA)"}) == 3"#;
 const CLAIMS_ALERT: &str = r#"ALERTS{alertstate="firing",alertname="CarecordClaimsUnavailable"}"#;
@@ -219,8 +220,8 @@ impl Consortium {
     async fn add_channels(&self) -> Outcome<()> {
         let accepted = WITNESSES.map(|host| self.lab.run(host, ACCEPT_HOME));
         tokio::try_join!(self.lab.run(FOUNDERS[0], CREATE_HOME), try_join_all(accepted))?;
-        self.lab.run("insurer", CREATE_CIRCLE).await?;
-        self.lab.run(FOUNDERS[0], JOIN_CIRCLE).await.map(drop)
+        let joined = self.lab.run(FOUNDERS[0], JOIN_CIRCLE);
+        tokio::try_join!(self.lab.run("insurer", CREATE_CIRCLE), joined).map(drop)
     }
 
     /// The pages of each host during a fault, and whether the first hospital's alerts came and went in time.
