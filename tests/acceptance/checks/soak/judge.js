@@ -107,7 +107,7 @@ function cacheGrowthMax(name, periods) {
   return Math.min((after - before) * CACHED_PER_TRANSACTION, CACHES[role]);
 }
 
-/** RocksDB's own diagnostic logs get a line every ten minutes. They rotate, and main.js checks their size. @param {string} path */
+/** RocksDB's own diagnostic logs grow with each flush. They rotate, and main.js checks their size. @param {string} path */
 export const isDatabaseLog = (path) => /\/LOG(\.old\.\d+)?$/.test(path);
 
 /** @param {string} path */
