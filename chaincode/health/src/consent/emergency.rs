@@ -23,8 +23,7 @@ use crate::{
         keys, lookup, running_emergencies,
     },
     error,
-    home::is_at_home,
-    identity,
+    identity::{self, EmergencyRole},
     ids::{Commitment, Id, MspId},
     model::Subject,
     office,
@@ -159,7 +158,7 @@ pub(super) fn break_glass(
     new: NewEmergency,
 ) -> Result<Grant, ContractError> {
     let caller = person::caller(context)?;
-    check_right(context, &caller)?;
+    let role = check_right(context, &caller)?;
     let absent = || error::ABSENT.because("no such patient, or no emergency access to them");
     let patient = person::patient(context, &new.patient)?.ok_or_else(absent)?;
     if let Some(kept) = closure::kept_account(context, &patient.id)? {
@@ -178,7 +177,8 @@ pub(super) fn break_glass(
         scope,
         from: now,
         until: now.saturating_add(SECONDS),
-        created: now,
+        // On a home channel, a grant that is older than the designation reads as revoked.
+        created: now.max(role.named),
         revoked: None,
         delegate: None,
         parent: None,
@@ -205,13 +205,17 @@ pub(super) fn review(
     if emergency.review.is_some() {
         return Err(error::STATE.because("it is reviewed already"));
     }
-    let (by, org, at) = (reviewer.id.clone(), reviewer.msp.clone(), context.now());
-    emergency.review = Some(Review { by, org, outcome, at });
-    context.put(&keys::emergency(&id), &emergency)?;
-    context.delete(&keys::emergency_open(&emergency.by, &id))?;
+    let mut at = context.now();
     if outcome == Outcome::Unjustified {
+        // Clients carry a verdict to the main channel only if it is not older than the designation.
+        let role = identity::emergency_role(context, &emergency.by)?;
+        at = role.map_or(at, |role| at.max(role.named));
         identity::take_back_emergency(context, &emergency.by)?;
     }
+    let by = reviewer.id.clone();
+    emergency.review = Some(Review { by, org: reviewer.msp.clone(), outcome, at });
+    context.put(&keys::emergency(&id), &emergency)?;
+    context.delete(&keys::emergency_open(&emergency.by, &id))?;
     let patient = person::find(context, &emergency.patient)?;
     let decision = if outcome == Outcome::Justified { Decision::Permit } else { Decision::Deny };
     audit::record_review(context, &reviewer, &id, patient.as_ref(), decision)?;
@@ -270,19 +274,16 @@ pub(super) fn uses(context: &mut Context<'_>, id: Id) -> Result<Vec<i64>, Contra
     Ok(all.iter().filter_map(|it| it.first()?.parse().ok()).filter(|at| *at >= since).collect())
 }
 
-/// Whether the caller may break the glass now.
-fn check_right(context: &mut Context<'_>, caller: &Subject) -> Result<(), ContractError> {
+/// Returns the caller's designation, if they may break the glass now.
+fn check_right(
+    context: &mut Context<'_>,
+    caller: &Subject,
+) -> Result<EmergencyRole, ContractError> {
     let role = identity::emergency_role(context, &caller.id)?;
-    // At home, a grant that is older than the designation reads as revoked.
-    if is_at_home(context) && role.as_ref().is_some_and(|it| context.now() < it.named) {
-        return Err(
-            error::STATE.because("the designation begins after the time of the caller's clock")
-        );
-    }
-    if !role.is_some_and(|role| role.org == caller.msp && role.holds()) {
+    let Some(role) = role.filter(|role| role.org == caller.msp && role.holds()) else {
         let reason = "two organisations have to name the practitioner for emergencies";
         return Err(error::EMERGENCY.because(reason));
-    }
+    };
     if !overdue(context, caller.id.clone())?.is_empty() {
         return Err(error::STATE.because("an earlier emergency was not reviewed in time"));
     }
@@ -292,7 +293,7 @@ fn check_right(context: &mut Context<'_>, caller: &Subject) -> Result<(), Contra
     if today.items.len() >= PER_DAY_MAX {
         return Err(error::LIMIT.because("the glass was broken three times in 24 hours"));
     }
-    Ok(())
+    Ok(role)
 }
 
 /// What a patient has set; everything can be asked for if nothing.

@@ -19,7 +19,7 @@ json_object! {
         pub subject: Id,
         /// Their organisation, which named them.
         pub org: MspId,
-        /// When, seconds since 1970.
+        /// When, seconds since 1970. It is later than the beginning and the end of any earlier designation.
         pub named: i64,
         /// The other organisation, once it has approved.
         pub approved_by: Option<MspId>,
@@ -45,10 +45,13 @@ pub(super) fn name(context: &mut Context<'_>, id: Id) -> Result<EmergencyRole, C
     }
     let key = keys::emergency_role(&id);
     let old: Option<EmergencyRole> = context.get(&key)?;
-    if old.is_some_and(|old| old.ended.is_none()) {
-        return Err(error::STATE.because("the practitioner is named already"));
+    // Home channels tell designations apart by this time, so it must rise even within one second, or if the clocks differ.
+    let mut named = context.now();
+    if let Some(old) = old {
+        let running = || error::STATE.because("the practitioner is named already");
+        let ended = old.ended.ok_or_else(running)?;
+        named = named.max(old.named.max(ended).saturating_add(1));
     }
-    let named = context.now();
     let role = EmergencyRole { subject: id, org: org.msp, named, approved_by: None, ended: None };
     context.put(&key, &role)?;
     policy::protect_jointly(context, &[key])?;

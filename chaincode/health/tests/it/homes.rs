@@ -1,5 +1,6 @@
 //! Hospital A's home channel, with the insurer and the research institute as witnesses. Hospital B's doctor visits.
 
+mod designations;
 mod relations;
 mod routing;
 
