@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::Manifest;
 use super::manifest::MANIFEST;
 use super::schedule::Settings;
-use crate::clock::now_unix_s;
+use crate::clock::{is_in_future, now_unix_s};
 use crate::error::{Failure, Outcome};
 use crate::founding::Card;
 use crate::state::{NetworkDir, read_text, remove_if_present, replace_file};
@@ -17,8 +17,6 @@ use crate::state::{NetworkDir, read_text, remove_if_present, replace_file};
 const FILE: &str = "last-backup";
 /// In the host directory. It holds the [`Place`] of the last scheduled backup.
 const PLACE_FILE: &str = "last-backup-place";
-/// How far in the future a backup may be dated and still count. A restored host has another machine's clock.
-const SKEW_MAX_S: i64 = 300;
 /// How old the last backup of a host without a schedule may be.
 const UNSCHEDULED_AGE_MAX_S: i64 = 7 * 86_400;
 
@@ -48,7 +46,7 @@ impl BackupStatus {
     /// One missed backup is tolerated. A schedule that cannot be read is overdue at once, and so is a backup of unknown age.
     pub(crate) fn of(dir: &NetworkDir) -> Self {
         let recorded = recorded(dir);
-        let is_in_future = recorded.is_some_and(|time| time > now_unix_s() + SKEW_MAX_S);
+        let is_in_future = recorded.is_some_and(|time| is_in_future(time, now_unix_s()));
         let last_unix_s = recorded.filter(|_| !is_in_future);
         let (every, age_max) = match Settings::load(dir) {
             Ok(Some(settings)) => {

@@ -10,7 +10,7 @@ use super::background::{host_of, spawn};
 use crate::backup::schedule::{self, Settings};
 use crate::backup::status::{BackupStatus, check_presence};
 use crate::catch_up;
-use crate::clock::now_unix_s;
+use crate::clock::{is_recent, now_unix_s};
 use crate::error::Outcome;
 use crate::renewal::automatic::in_session;
 use crate::state::NetworkDir;
@@ -51,12 +51,8 @@ pub(super) fn start(config_file: &Path, registry: &Registry) {
 }
 
 fn may_retry(failed_at: Option<i64>, settings: &Settings) -> bool {
-    !failed_at.is_some_and(|time| is_recent(time, settings.interval_s().min(RETRY_MAX_S)))
-}
-
-/// A time in the future comes from a wrong clock, and must not stop the schedule.
-fn is_recent(unix_s: i64, seconds: i64) -> bool {
-    (0..seconds).contains(&now_unix_s().saturating_sub(unix_s))
+    let pause = settings.interval_s().min(RETRY_MAX_S);
+    !failed_at.is_some_and(|time| is_recent(time, pause, now_unix_s()))
 }
 
 fn take_if_due(dir: &NetworkDir, settings: &Settings, failed_at: Option<i64>) -> Outcome<()> {
@@ -66,7 +62,7 @@ fn take_if_due(dir: &NetworkDir, settings: &Settings, failed_at: Option<i64>) ->
     }
     checked?;
     let status = BackupStatus::of(dir);
-    if status.last_unix_s.is_some_and(|last| is_recent(last, settings.interval_s()))
+    if status.last_unix_s.is_some_and(|last| is_recent(last, settings.interval_s(), now_unix_s()))
         && !status.lacks_key
         || catch_up::is_pending(&dir.read()?)
     {

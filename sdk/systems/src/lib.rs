@@ -9,7 +9,6 @@
 
 mod care;
 mod chart;
-mod clock;
 mod ehr;
 mod facade;
 mod question;

@@ -12,6 +12,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
+use carecord_client::clock::is_recent;
 use carecord_client::codes::Code;
 use carecord_client::error::Outcome;
 use carecord_proto::outside::Class;
@@ -24,7 +25,6 @@ use super::server::Server;
 use super::spool::{Slot, Spool};
 use super::trouble::Trouble;
 use super::{Cause, Extent, Gap, Links, Wanted, unusable, versions, who};
-use crate::clock::is_recent;
 use crate::resource::structure::is_kind;
 use crate::resource::{items, name, target, word};
 pub(super) use batches::BATCH_BYTES;

@@ -6,7 +6,7 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use carecord_client::clock::now_unix_s;
+use carecord_client::clock::{is_in_future, is_recent, now_unix_s};
 use carecord_client::error::{Failure, Outcome};
 use carecord_health::ids::Id;
 use futures::{StreamExt, stream};
@@ -18,7 +18,6 @@ use super::report::Report;
 use super::roster::{Placed, Roster};
 use super::update::Update;
 use super::writing::Writer;
-use crate::clock::{is_in_future, is_recent};
 use crate::ehr::{
     Cause, Change, Export, Extent, Feed, Gap, LeftOut, Links, Lists, People, Server, Source,
     fingerprint,

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use bytes::Bytes;
-use carecord_client::clock::{moment, now_unix_s};
+use carecord_client::clock::{is_recent, moment, now_unix_s};
 use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
 use carecord_client::state::{remove_if_present, replace_secret};
@@ -14,7 +14,6 @@ use hyper::{Request, Response, StatusCode, header};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::clock::is_recent;
 use crate::ehr::http::{self, Http};
 use crate::ehr::server::{body, encoded, malformed};
 use crate::ehr::trouble::Trouble;
