@@ -244,7 +244,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the clock of {{ or $labels.node $labels.instance }} differs by {{ $value | humanizeDuration }} from the other members' clocks"
-          description: "At 15 minutes, the other members refuse its requests."
+          description: "A client that is a minute ahead of the vaults opens no records. At 15 minutes, the other members refuse every request."
           runbook_url: docs/operate/runbook.md#carecordclockwrong
 
       - alert: CarecordDiskLow
