@@ -18,13 +18,14 @@ import { Tab } from "./tab.js";
 /** A cycle is a day, or less in a run that would have fewer than these. */
 const CYCLES_MIN = 6;
 const WARM_UP_CYCLES = 2;
-/** A real warm-up needs the work of its cycles, but not their long silences. */
-const REAL_WARM_UP_CYCLE_SECONDS = 120;
+/** A real warm-up needs work, but no long silences. Each of the allocator's arenas must have seen a busy period. */
+const REAL_WARM_UP = { cycles: 5, seconds: 30 };
 /** How often each kind of work is done in a busy period. */
 const BUSY_ROUNDS = 2;
 /** The part of a cycle in which work trickles in. The rest is quiet. */
 const TRICKLE_SHARE = 0.25;
 const READINGS = 16;
+const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 /** A database keeps two diagnostic logs, and begins a new one at 1 MiB. */
 const DATABASE_LOG_BYTES_MAX = 3 << 20;
 const LISTENERS = ["Rust listener", "JavaScript listener"];
@@ -89,7 +90,9 @@ async function quietUntil(end) {
   const begins = clock.now();
   const seconds = Math.max(end - begins, (READINGS - 1) * clock.stepSeconds);
   for (let index = 1; index < READINGS; index++) {
-    await passUntil(begins + (seconds * index) / (READINGS - 1));
+    // Readings at equal distances can keep step with a timer, and see only one phase of it.
+    const early = index < READINGS - 1 ? (index * GOLDEN_RATIO) % 1 : 0;
+    await passUntil(begins + (seconds * (index - early)) / (READINGS - 1));
     readings.push(await read());
   }
   const growth = allFileSizes();
@@ -148,8 +151,8 @@ writeFileSync(process.env.SOAK_SAMPLES, "");
 const cycles = Math.max(CYCLES_MIN, Math.round(runSeconds / 86_400));
 const cycleSeconds = runSeconds / cycles;
 const periods = [];
-for (let index = 0; index < WARM_UP_CYCLES; index++)
-  periods[0] = await cycle(isReal ? REAL_WARM_UP_CYCLE_SECONDS : cycleSeconds);
+const warmUp = isReal ? REAL_WARM_UP : { cycles: WARM_UP_CYCLES, seconds: cycleSeconds };
+for (let index = 0; index < warmUp.cycles; index++) periods[0] = await cycle(warmUp.seconds);
 const warm = { seconds: clock.now(), skips: clock.skips, backups: readdirSync("backups") };
 for (let index = 0; index < cycles; index++) periods.push(await cycle(cycleSeconds));
 const hours = ((clock.now() - warm.seconds) / 3600).toFixed(1);
