@@ -37,7 +37,7 @@ const ORDERER: (&str, &str) =
 const PEER: (&str, &str) = ("carecord network down --node peer", "carecord network up --detach");
 const BACKUPS: (&str, &str) = (
     "carecord backup schedule --to ~/backups --passphrase-file ~/passphrase --every 10s; mv ~/backups ~/unmounted",
-    "carecord backup schedule --off",
+    "carecord backup schedule --off; carecord backup create --to ~/other-backups --passphrase-file ~/passphrase",
 );
 /// With so many records, every pair of the other members holds two shares of one.
 const STORE: &str = "for _ in {1..30}; do carecord record add ~/patients.csv --as alice; done";
