@@ -86,23 +86,29 @@ groups:
             or last_over_time(carecord:page{fault="unhealthy"}[7d]) == 1
               and on (organisation, job) (up == 0 or time() - process_start_time_seconds < 120))
 
-      # When a fault that counts began, and 0 once it has ended.
+      # When a fault began, and 0 once it has been gone for a minute. A process that works for seconds between its crashes has one fault.
+      # While an outage of records pages, the other faults do not count, unless they page already.
       - record: carecord:fault_since
         expr: |-
           (last_over_time(carecord:fault_since[7d]) > 0 or 0 * carecord:fault + time())
-            and carecord:fault
+            and last_over_time(carecord:fault[59s])
             and (
-              carecord:fault{fault="records"}
+              last_over_time(carecord:fault{fault="records"}[59s])
               or last_over_time(carecord:page[7d]) == 1
-              or carecord:fault unless on (organisation) carecord:care_unavailable)
+              or last_over_time(carecord:fault[59s]) unless on (organisation) (
+                carecord:fault{fault="records"} and last_over_time(carecord:page[7d]) == 1))
           or 0 * (last_over_time(carecord:fault_since[7d]) > 0) and on () up
 
-      # 1 if the same fault was there two or five minutes ago, and otherwise 0.
+      # 1 if the same fault was there two or five minutes ago, and otherwise 0. It begins only at a moment when the fault shows.
       - record: carecord:page
         expr: |-
           (carecord:fault_since > 0) == bool (
             last_over_time(carecord:fault_since{fault=~"records|down"}[7d] offset 2m)
             or last_over_time(carecord:fault_since[7d] offset 5m))
+            and (
+              last_over_time(carecord:page[7d]) == 1
+              or carecord:fault{fault="records"}
+              or carecord:fault unless on (organisation) carecord:care_unavailable)
           or 0 * carecord:fault_since
 
       - alert: CarecordRecordsUnavailable
@@ -184,7 +190,7 @@ groups:
           unless (carecord_damaged_logs > 0 or carecord_vault_damaged_contents > 0)
         labels: {severity: warning}
         annotations:
-          summary: "{{ or $labels.node $labels.instance }} has found and repaired damaged data"
+          summary: "{{ or $labels.node $labels.instance }} has found damaged data in the last hour"
           description: "Its disk may be failing."
           runbook_url: docs/operate/runbook.md#carecorddamagefound
 

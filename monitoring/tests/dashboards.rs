@@ -126,7 +126,9 @@ fn the_alerts_go_off_as_their_tests_say() {
         |arguments: &[&str]| Command::new("promtool").args(arguments).current_dir(&folder).output();
     // Only the syntax: the certificates that the scrape file names are the reader's own.
     let config: &[&str] = &["check", "config", "--syntax-only", "prometheus.yml"];
-    for arguments in [config, &["test", "rules", "alerts.test.yml", "alerts.days.test.yml"]] {
+    let tests =
+        ["test", "rules", "alerts.test.yml", "alerts.days.test.yml", "alerts.flapping.test.yml"];
+    for arguments in [config, &tests] {
         let output = promtool(arguments).expect("`make test` fetches promtool");
         let text =
             String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
