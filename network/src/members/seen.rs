@@ -157,12 +157,13 @@ fn unserved(failure: &Failure) -> String {
 }
 
 fn clock_problem(ahead_ms: i64) -> Option<String> {
-    let (minutes, way) = (
-        (ahead_ms.unsigned_abs() + 30_000) / 60_000,
-        if ahead_ms > 0 { "ahead of" } else { "behind" },
-    );
+    let way = if ahead_ms > 0 { "ahead of" } else { "behind" };
+    let distance = match (ahead_ms.unsigned_abs() + 30_000) / 60_000 {
+        minutes @ ..2_880 => format!("{minutes} min"),
+        minutes => format!("{} days", (minutes + 720) / 1_440),
+    };
     (ahead_ms.unsigned_abs() >= CLOCK_OFF_MAX_MS)
-        .then(|| format!("its clock is {minutes} min {way} this host's"))
+        .then(|| format!("its clock is {distance} {way} this host's"))
 }
 
 impl Seen {
@@ -185,6 +186,8 @@ mod tests {
     #[test]
     fn a_clock_that_is_twenty_minutes_off_is_named_with_the_minutes_at_both_ends() {
         assert_eq!(clock_problem(1_199_700).unwrap(), "its clock is 20 min ahead of this host's");
+        let far = clock_problem(300 * 86_400_000).unwrap();
+        assert_eq!(far, "its clock is 300 days ahead of this host's");
         assert_eq!(clock_problem(-1_200_300).unwrap(), "its clock is 20 min behind this host's");
         assert_eq!(clock_problem(300), None);
     }

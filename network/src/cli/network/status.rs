@@ -7,9 +7,11 @@ use futures::future::join_all;
 use serde::Serialize;
 
 use crate::bringup::{self, NodeStatus};
+use crate::certificates::Certificate;
 use crate::chaincodes::Supervised;
 use crate::cli::host;
 use crate::cli::target::Folder;
+use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::homes::status::{self as homes, HomeStatus};
@@ -98,7 +100,9 @@ impl Status {
             return Ok(());
         }
         let is_clock_off = shown.members.values().flatten().any(Seen::has_wrong_clock);
-        let hint = if is_clock_off {
+        let hint = if is_clock_before_certificates(&session) {
+            "this host's certificates are not valid yet, so its clock is probably behind. See `carecord explain CarecordClockWrong`"
+        } else if is_clock_off {
             "the members' clocks differ, which can cause the other problems. See `carecord explain CarecordClockWrong`"
         } else if is_only_verdict {
             "the nodes are running. Their logs give the cause, and docs/operate/monitoring.md explains the verdict"
@@ -123,6 +127,12 @@ impl Status {
         };
         Err(Failure::new(Code::Unhealthy, problems.join("\n  ")).hint(hint))
     }
+}
+
+/// Every connection then fails, so the clock cannot be compared with those of the other members.
+fn is_clock_before_certificates(session: &Session) -> bool {
+    let mut certificates = session.file().users.iter().flat_map(Certificate::of_user).peekable();
+    certificates.peek().is_some() && certificates.all(|own| own.not_before_unix_s > now_unix_s())
 }
 
 fn supervised(session: &Session, status: &bringup::Status) -> Vec<Supervised> {
