@@ -145,18 +145,27 @@ impl Job {
     }
 }
 
-/// The backups below `parent`, oldest first; what is none is left out.
+/// The backups below `parent`, oldest first. One whose manifest cannot be read is left out.
 pub fn list(parent: &Path) -> Outcome<Vec<Listed>> {
+    list_with_unreadable(parent).map(|(found, _)| found)
+}
+
+/// The same, and why each of the others cannot be read.
+pub(crate) fn list_with_unreadable(parent: &Path) -> Outcome<(Vec<Listed>, Vec<Failure>)> {
     let mut found = Vec::new();
+    let mut unreadable = Vec::new();
     for entry in std::fs::read_dir(parent).map_err(|error| Failure::file(parent, &error))? {
         let folder = entry.map_err(|error| Failure::file(parent, &error))?.path();
         let hidden = folder.file_name().is_some_and(|name| name.to_string_lossy().starts_with('.'));
         if !hidden && folder.join(MANIFEST).is_file() {
-            found.push(Listed { manifest: Manifest::read(&folder)?, folder });
+            match Manifest::read(&folder) {
+                Ok(manifest) => found.push(Listed { manifest, folder }),
+                Err(failure) => unreadable.push(failure),
+            }
         }
     }
     found.sort_by_key(|listed| (listed.manifest.order(), listed.folder.clone()));
-    Ok(found)
+    Ok((found, unreadable))
 }
 
 /// The backups in `parent` whose manifests can be read. Other users' backups may share the directory.

@@ -252,7 +252,7 @@ impl Collector {
             .map_err(|error| Failure::file(&path, &error))?;
         if sources::is_damaged_record(&self.root, to)? {
             // One record that nobody can repair must not keep all the others from being backed up.
-            self.manifest.missing_records += 1;
+            self.manifest.missing_records += u64::from(!sources::is_acknowledged_loss(from));
             return fs::remove_file(&path).map_err(|error| Failure::file(&path, &error));
         }
         self.note(to, false)

@@ -237,6 +237,7 @@ mod tests {
             };
             manifest.write(&to.path().join(name)).unwrap();
         }
+        replace_file(&to.path().join("damaged/manifest.json"), b"").unwrap();
         let listed = list(to.path()).unwrap().into_iter().map(|listed| listed.folder);
         assert_eq!(Vec::from_iter(listed), backups.map(|(name, _)| to.path().join(name)));
         let found = expired(&keeping_two(to.path()), Path::new("right")).unwrap();

@@ -123,6 +123,13 @@ pub(super) fn is_damaged_record(backup: &Path, name: &Path) -> Outcome<bool> {
     Ok(content_id(&path).map_err(|error| Failure::file(&path, &error))? != id)
 }
 
+/// Whether the loss of a vault's file `vault/contents/xy/CONTENT_ID` is acknowledged. If that cannot be read, it is not.
+pub(super) fn is_acknowledged_loss(file: &Path) -> bool {
+    let content_id = file.file_name().and_then(|name| name.to_str());
+    let Some((vault, content_id)) = file.ancestors().nth(3).zip(content_id) else { return false };
+    carecord_vault::is_acknowledged_content(&vault.join("wraps"), content_id).unwrap_or(false)
+}
+
 fn content_id(path: &Path) -> io::Result<String> {
     let mut file = fs::File::open(path)?;
     let (mut hasher, mut chunk) = (content::Hasher::default(), vec![0; CHUNK_BYTES]);

@@ -17,6 +17,8 @@ use crate::state::{NetworkDir, read_text, remove_if_present, replace_file};
 const FILE: &str = "last-backup";
 /// In the host directory. It holds the [`Place`] of the last scheduled backup.
 const PLACE_FILE: &str = "last-backup-place";
+/// What every scheduled backup contains.
+const HOST_BACKUP_PARTS: [&str; 3] = [MANIFEST, super::ARCHIVE, "nodes"];
 /// How old the last backup of a host without a schedule may be.
 const UNSCHEDULED_AGE_MAX_S: i64 = 7 * 86_400;
 
@@ -93,7 +95,7 @@ pub(super) fn record_scheduled(dir: &NetworkDir, backup: &Manifest, folder: &Pat
 pub(crate) fn check_presence(dir: &NetworkDir) -> Outcome<()> {
     let Some(place) = place(dir) else { return Ok(()) };
     let file = dir.root().join(FILE);
-    match (recorded(dir), place.folder.join(MANIFEST).try_exists()) {
+    match (recorded(dir), is_present(&place.folder)) {
         (Some(last), Ok(false)) if last == place.created_unix_s => {
             tracing::warn!("the last scheduled backup is no longer in its directory");
             remove_if_present(&file)
@@ -101,6 +103,16 @@ pub(crate) fn check_presence(dir: &NetworkDir) -> Outcome<()> {
         (None, Ok(true)) => replace_file(&file, place.created_unix_s.to_string().as_bytes()),
         _ => Ok(()),
     }
+}
+
+/// Looks at the top level only, because it runs every few seconds. Reading every file is left to `backup verify`.
+fn is_present(folder: &Path) -> std::io::Result<bool> {
+    for part in HOST_BACKUP_PARTS {
+        if !folder.join(part).try_exists()? {
+            return Ok(false);
+        }
+    }
+    Ok(true)
 }
 
 fn place(dir: &NetworkDir) -> Option<Place> {
@@ -141,14 +153,17 @@ mod tests {
         let dir = NetworkDir::new(root.path()).unwrap();
         let folder = root.path().join("backup");
         let last = || check_presence(&dir).map(|()| recorded(&dir)).unwrap();
-        taken_at(1).write(&folder).unwrap();
+        let parts = HOST_BACKUP_PARTS.map(|part| folder.join(part));
+        parts.iter().for_each(|part| replace_file(part, b"").unwrap());
         record_scheduled(&dir, &taken_at(1), &folder).unwrap();
         assert_eq!(last(), Some(1));
-        let unmounted = root.path().join("unmounted");
-        std::fs::rename(&folder, &unmounted).unwrap();
-        assert_eq!(last(), None);
-        std::fs::rename(&unmounted, &folder).unwrap();
-        assert_eq!(last(), Some(1));
+        let elsewhere = root.path().join("elsewhere");
+        for moved in parts.iter().chain([&folder]) {
+            std::fs::rename(moved, &elsewhere).unwrap();
+            assert_eq!(last(), None);
+            std::fs::rename(&elsewhere, moved).unwrap();
+            assert_eq!(last(), Some(1));
+        }
         std::fs::remove_dir_all(&folder).unwrap();
         assert_eq!(last(), None);
         record(&dir, &taken_at(2)).unwrap();

@@ -207,8 +207,10 @@ fn show(output: Output, listed: &Listed) {
 }
 
 fn list(output: Output, parent: &Path) -> Outcome<()> {
-    let found = backup::list(parent)?;
-    let value = json!({ "schema": "carecord.backups/v1", "backups": found });
+    let (found, unreadable) = backup::list_with_unreadable(parent)?;
+    let unreadable = Vec::from_iter(unreadable.iter().map(Failure::placed_cause));
+    let value =
+        json!({ "schema": "carecord.backups/v1", "backups": found, "unreadable": unreadable });
     output.result(&value, || {
         let rows = found.iter().map(|Listed { folder, manifest }| {
             [
@@ -224,6 +226,9 @@ fn list(output: Output, parent: &Path) -> Outcome<()> {
     });
     for it in found.iter().filter(|it| it.manifest.missing_records > 0) {
         output.warning(&format!("{} is incomplete: it lacks records", it.folder.display()));
+    }
+    for cause in &unreadable {
+        output.warning(&format!("a backup is not listed, and never expires: {cause}"));
     }
     for draft in backup::abandoned(parent)? {
         output.warning(&format!(

@@ -66,6 +66,7 @@ pub use copies::{COPIES, order};
 pub use custody::custodian_key;
 pub use error::Error;
 pub use limits::Limits;
+pub use losses::is_acknowledged_content;
 pub use receipts::{NoReceipt, verify as verify_receipt};
 pub use replicate::Round;
 pub use service::VaultService;

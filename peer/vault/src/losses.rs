@@ -10,6 +10,7 @@ mod requests;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
+use std::path::Path;
 
 use carecord_health::access;
 use carecord_health::ids::{ContentId, Id};
@@ -141,6 +142,18 @@ impl Inner {
         }
         Ok(())
     }
+}
+
+/// Whether the vault's `database` has an acknowledgement for this ciphertext. The vault may be stopped, and no file is changed.
+pub fn is_acknowledged_content(database: &Path, content_id: &str) -> Result<bool, Error> {
+    for row in crate::verify::open_to_read(database)?.prefix_iterator(PREFIX) {
+        let (key, _) = row?;
+        let Some(part) = Part::parse(&String::from_utf8_lossy(&key)) else { break };
+        if part.id == content_id {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 impl Store {

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use carecord_comm::vault::maintenance_server::Maintenance;
-use carecord_database::Access;
+use carecord_database::{Access, Database};
 use carecord_health::ids::Id;
 use carecord_proto::carecord::vault::{
     ContentFault, LossesResponse, SignedRequest, VerifyHeader, VerifyResponse,
@@ -189,11 +189,15 @@ impl Inner {
     }
 }
 
-/// How many ciphertexts the database of a stopped vault lists that are not in its directory `contents`. No file is changed.
-pub fn count_missing_files(database: &Path, contents: &Path) -> Result<u64, Error> {
+pub(crate) fn open_to_read(database: &Path) -> Result<Database, Error> {
     // RocksDB creates a missing directory even to read it, and that may be on an empty mount point.
     database.metadata().map_err(Error::disk(database))?;
-    let db = carecord_database::open(database, Options::default(), Vec::new(), Access::ReadOnly)?;
+    Ok(carecord_database::open(database, Options::default(), Vec::new(), Access::ReadOnly)?)
+}
+
+/// How many ciphertexts the database of a stopped vault lists that are not in its directory `contents`. No file is changed.
+pub fn count_missing_files(database: &Path, contents: &Path) -> Result<u64, Error> {
+    let db = open_to_read(database)?;
     let mut missing = 0;
     for row in db.prefix_iterator(copies::PREFIX) {
         let (key, value) = row?;

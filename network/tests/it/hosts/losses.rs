@@ -57,6 +57,32 @@ fn the_holder_of_the_last_share_acknowledges_the_loss_for_all_and_the_next_loss_
 }
 
 #[test]
+fn a_damaged_ciphertext_whose_loss_is_acknowledged_leaves_backups_complete() {
+    let hosts = Hosts::founded(&HOSTS);
+    hosts.run("A", "identity register nora --role patient");
+    let record = hosts.run("A", "record add A.card --as nora")["record"].clone();
+    let content_id = record["cid"].as_str().unwrap();
+    let copy_at = |host: &str| {
+        let contents =
+            fs::read_dir(hosts.path(host).join("nodes/peer/data/vault/contents")).ok()?;
+        contents.map(|entry| entry.unwrap().path().join(content_id)).find(|path| path.exists())
+    };
+    hosts.until(|| HOSTS.iter().all(|host| copy_at(host).is_some()));
+    for host in HOSTS {
+        fs::write(copy_at(host).unwrap(), "").unwrap();
+    }
+    hosts.refuses("A", "vault verify --repair", &[content_id]);
+    hosts.until(|| hosts.reports("lost") > 0);
+    hosts.refuses("A", "backup create --node peer --to before", &["incomplete"]);
+
+    let id = record["id"].as_str().unwrap();
+    hosts.run("A", &format!("vault lost --reason gone --acknowledge {id}"));
+    hosts.run("A", "backup create --node peer --to running");
+    hosts.run("A", "network down --node peer");
+    hosts.run("A", "backup create --node peer --to stopped");
+}
+
+#[test]
 fn the_circle_of_a_removed_member_does_not_keep_a_restarted_vault_waiting() {
     let hosts = Hosts::with_cards(&["A", "B"]);
     hosts.card("I", "I", "--kind insurer --orderer");
