@@ -15,7 +15,7 @@ use carecord_channel::{
     acl::{LocalPolicy, WRITERS},
     readers::ReadPath,
 };
-use carecord_comm::{discovery::discovery_server, peer_certificate, with_cause};
+use carecord_comm::{ClientAuth, discovery::discovery_server, peer_certificate, with_cause};
 use carecord_proto::discovery::{
     Error, Query, QueryResult, Response, SignedRequest, query::Query as Asked,
     query_result::Result as Answer,
@@ -61,7 +61,8 @@ impl discovery_server::Discovery for DiscoveryService {
         request: Request<SignedRequest>,
     ) -> Result<tonic::Response<Response>, Status> {
         let certificate = peer_certificate(&request).cloned();
-        let binds = self.peer.credentials().tls().is_some();
+        let tls = self.peer.config().tls.as_ref();
+        let binds = tls.is_some_and(|tls| tls.client_auth == ClientAuth::Require);
         let signed = request.into_inner();
         let asked = request::open(&signed, binds.then_some(certificate.as_ref()))?;
         let caller = SignedData {

@@ -20,7 +20,7 @@ pub(super) struct Opened {
     pub(super) queries: Vec<Query>,
 }
 
-/// Opens a request. Under TLS it must name the certificate of the connection, `connection`, so that nobody can pass it on.
+/// Opens a request. Under mutual TLS it must name the certificate of the connection, `connection`, so that nobody can pass it on.
 pub(super) fn open(
     signed: &SignedRequest,
     connection: Option<Option<&PeerCertificate>>,

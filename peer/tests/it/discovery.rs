@@ -367,39 +367,48 @@ async fn an_introduction_is_about_its_signer_and_this_channel() {
     }
 }
 
+fn connect_with(world: &World, own: Option<TlsIdentity>) -> Client {
+    let tls = Some(ClientTls::new(&[world.orgs[0].tls_root()], own).expect("TLS"));
+    let address = world.peers[0].config.address.clone();
+    let endpoint = Endpoint { address, tls, server_name: Some("localhost".to_owned()) };
+    let signer = world.orgs[0].person(false, validity());
+    Client { signer, channel: dial(&endpoint).expect("an address") }
+}
+
+async fn is_answered(client: &Client, hash: &[u8]) -> Result<bool, tonic::Status> {
+    let query = Some(Asked::ConfigQuery(ConfigQuery {}));
+    let answer = send(client, hash, vec![Query { channel: CHANNEL.to_owned(), query }]).await?;
+    Ok(matches!(answer.into_inner().results[0].result, Some(Answer::ConfigResult(_))))
+}
+
 #[tokio::test]
-async fn under_tls_a_request_names_the_certificate_of_its_connection() {
+async fn under_ordinary_tls_a_request_needs_no_client_certificate() {
     let tls = |world: &World, org: usize, config: &mut carecord_peer::PeerConfig| {
         with_tls(world, org, config, ClientAuth::Any);
     };
     let world = World::acquainted(&ORGS[..1], tls).await;
-    let connect = |own: Option<TlsIdentity>| {
-        let tls = Some(ClientTls::new(&[world.orgs[0].tls_root()], own).expect("TLS"));
-        let address = world.peers[0].config.address.clone();
-        let endpoint = Endpoint { address, tls, server_name: Some("localhost".to_owned()) };
-        let signer = world.orgs[0].person(false, validity());
-        Client { signer, channel: dial(&endpoint).expect("an address") }
-    };
     // Nobody whom the peer knows has issued it.
-    let (pem, key) = Org::new("ZMSP").tls_pair();
-    let own = TlsIdentity::from_pem(pem.as_bytes(), key.as_bytes()).expect("readable");
-    let hash = own.leaf_hash();
-    let leaf = carecord_msp::decode_pem(pem.as_bytes()).expect("PEM").bytes;
-    let client = connect(Some(own));
-    let query = || {
-        vec![Query { channel: CHANNEL.to_owned(), query: Some(Asked::ConfigQuery(ConfigQuery {})) }]
-    };
-    let text_hash = sha256(&[encode_pem("CERTIFICATE", &leaf).as_bytes()]);
-    for hash in [hash, text_hash] {
-        let answer = send(&client, &hash, query()).await.expect("its own connection").into_inner();
-        assert!(matches!(answer.results[0].result, Some(Answer::ConfigResult(_))));
+    let unknown = Org::new("ZMSP").tls_identity();
+    for own in [None, Some(unknown)] {
+        assert!(is_answered(&connect_with(&world, own), b"").await.expect("answered"));
     }
-    let refused = async |client: &Client, hash: &[u8]| {
-        let status = send(client, hash, query()).await.expect_err("refused");
-        assert_eq!(status.code(), Code::Unknown);
-        status.message().to_owned()
+}
+
+#[tokio::test]
+async fn under_mutual_tls_a_request_names_the_certificate_of_its_connection() {
+    let tls = |world: &World, org: usize, config: &mut carecord_peer::PeerConfig| {
+        with_tls(world, org, config, ClientAuth::Require);
     };
+    let world = World::acquainted(&ORGS[..1], tls).await;
+    let (pem, key) = world.orgs[0].tls_pair();
+    let own = TlsIdentity::from_pem(pem.as_bytes(), key.as_bytes()).expect("readable");
+    let leaf = carecord_msp::decode_pem(pem.as_bytes()).expect("PEM").bytes;
+    let hashes = [own.leaf_hash(), sha256(&[encode_pem("CERTIFICATE", &leaf).as_bytes()])];
+    let client = connect_with(&world, Some(own));
+    for hash in hashes {
+        assert!(is_answered(&client, &hash).await.expect("its own connection"));
+    }
+    let refused = is_answered(&client, b"").await.expect_err("refused");
     let other = "client claimed TLS hash doesn't match computed TLS hash from gRPC stream";
-    assert_eq!(refused(&client, b"").await, other);
-    assert_eq!(refused(&connect(None), &hash).await, "client didn't send a TLS certificate");
+    assert_eq!((refused.code(), refused.message()), (Code::Unknown, other));
 }
