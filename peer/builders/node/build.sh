@@ -26,7 +26,9 @@ replace() {
   echo "replacing $1 with an adapter"
   rm -rf "$1" node_modules/.package-lock.json
   cp -R "$here/${1##*/}" "$1"
-  npm install --prefix "$1" --ignore-scripts
+  # The project's own settings, such as an offline cache, apply to the adapter's dependencies too.
+  npm install --prefix "$1" --ignore-scripts --cache "$(npm config get cache)" --offline="$(npm config get offline)" ||
+    fail "fabric-shim 1.x needs other packages in the place of its native modules. Without a registry, add to the project's npm cache: $(node -p 'Object.entries(require(process.argv[1]).dependencies).map((pair) => pair.join("@")).join(" ")' "$here/${1##*/}/package.json")"
 }
 
 case ${shim#[~^=]} in
@@ -42,17 +44,12 @@ case ${shim#[~^=]} in
   *) npm "$install" "$dependencies" ;;
 esac
 
-# fabric-contract-api 2.x allows this release, but calls functions that it lacks. A contract could then return no object.
-api=node_modules/fabric-contract-api
-nested=$api/node_modules/class-transformer
-used=$nested
-[ -d $used ] || used=node_modules/class-transformer
-if [ -d $api ] && grep -qs '"version": *"0.4.1"' $used/package.json; then
-  echo "giving fabric-contract-api class-transformer 0.4.0 instead of 0.4.1"
-  npm install --prefix "$2/transformer" --ignore-scripts class-transformer@0.4.0
-  rm -rf $nested
-  mkdir -p $api/node_modules
-  mv "$2/transformer/node_modules/class-transformer" $nested
+# fabric-contract-api 2.x allows this release, but calls two functions by names that it lacks. A contract could then return no object.
+transformer=node_modules/fabric-contract-api/node_modules/class-transformer
+[ -d $transformer ] || transformer=node_modules/class-transformer
+if [ -d node_modules/fabric-contract-api ] && grep -qs '"version": *"0.4.1"' $transformer/package.json; then
+  echo "adding the earlier names of two functions to class-transformer 0.4.1"
+  printf '\nexports.classToPlain = instanceToPlain;\nexports.plainToClass = plainToInstance;\n' >>$transformer/cjs/index.js
 fi
 
 # own_files TEST...: runs find on the project without its dependencies.
