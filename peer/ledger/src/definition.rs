@@ -45,11 +45,15 @@ pub struct Definition {
 impl Definition {
     /// The static collection of this name.
     pub fn collection(&self, name: &str) -> Option<&StaticCollectionConfig> {
-        self.collections.config.iter().find_map(|config| match &config.payload {
-            Some(Payload::StaticCollectionConfig(found)) if found.name == name => Some(found),
-            _ => None,
-        })
+        static_collections(&self.collections).find(|found| found.name == name)
     }
+}
+
+pub(crate) fn static_collections(
+    package: &CollectionConfigPackage,
+) -> impl Iterator<Item = &StaticCollectionConfig> {
+    let payloads = package.config.iter().filter_map(|config| config.payload.as_ref());
+    payloads.map(|Payload::StaticCollectionConfig(found)| found)
 }
 
 /// Why no definition could be read.

@@ -364,7 +364,7 @@ impl Ledger {
 
     /// Simulates a transaction on the state as it is now.
     pub fn simulator(&self, tx_id: &str) -> Result<Simulator<'_>, Error> {
-        Ok(Simulator::new(tx_id, self.engine.snapshot())?)
+        Ok(Simulator::new(tx_id, self.engine.snapshot())?.of_ledger(self))
     }
 
     /// The committed definition of a chaincode.

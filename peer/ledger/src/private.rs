@@ -12,7 +12,7 @@
 //! | folder `private`, missing and purged | what should be here, what must not be any more | nothing: synced before the block |
 //! | folder `state` | the values, by key | the state; replayed from the kept write sets |
 //!
-//! Of what was written before the snapshot that a ledger began with, the values that are still current are [asked for](older).
+//! Of what was written before this peer held a collection, the values that are still current are [asked for](joined).
 //!
 //! A peer holds the collections of which its organisation is a member at the block, by `docs/decisions/0011-private-data.md`. What it
 //! does not hold is a hash to it, as to everybody else, and no rule of validation asks for more.
@@ -20,6 +20,7 @@
 mod access;
 mod block;
 mod import;
+mod joined;
 mod keys;
 mod memberships;
 mod missing;

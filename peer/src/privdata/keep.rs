@@ -38,7 +38,6 @@ pub(crate) async fn keep(peer: Arc<Peer>, channel: Arc<Channel>) {
 
 async fn reconcile(peer: &Arc<Peer>, channel: &Arc<Channel>) {
     loop {
-        let _ = tokio::time::timeout(RECONCILE_PAUSE, channel.keeper().missing.notified()).await;
         let started = Instant::now();
         let (label, metrics) = ([channel.id()], &peer.config().metrics.private_data);
         match round(peer, channel).await {
@@ -52,6 +51,7 @@ async fn reconcile(peer: &Arc<Peer>, channel: &Arc<Channel>) {
             Err(error) => tracing::error!(channel = channel.id(), %error, "reconciliation failed"),
         }
         tokio::time::sleep(RECONCILE_MIN_PAUSE).await;
+        let _ = tokio::time::timeout(RECONCILE_PAUSE, channel.keeper().missing.notified()).await;
     }
 }
 
@@ -60,6 +60,7 @@ async fn round(
     peer: &Arc<Peer>,
     channel: &Arc<Channel>,
 ) -> Result<(usize, usize), carecord_ledger::Error> {
+    list_older(channel).await?;
     let (mut taken, mut left, mut after) = (0, 0, None);
     for _ in 0..RECONCILE_PAGES {
         let page = channel.ledger().missing(after.as_ref(), RECONCILE_PAGE)?;
@@ -81,7 +82,18 @@ async fn round(
         taken += asked - missing.len();
         left += missing.len();
     }
+    if taken > 0 {
+        list_older(channel).await?;
+    }
     Ok((taken, left))
+}
+
+/// It may read every key of a collection.
+async fn list_older(channel: &Channel) -> Result<(), carecord_ledger::Error> {
+    let ledger = Arc::clone(channel.ledger());
+    let listed = tokio::task::spawn_blocking(move || ledger.list_older_private_data()).await;
+    // A task that was cancelled has listed nothing, and the next round repeats it.
+    listed.unwrap_or(Ok(()))
 }
 
 async fn rewrite(peer: &Arc<Peer>, channel: &Arc<Channel>) {

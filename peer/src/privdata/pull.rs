@@ -7,7 +7,7 @@ use std::{
 };
 
 use bytes::Bytes;
-use carecord_ledger::{Missing, Prefetched};
+use carecord_ledger::{Collection, Missing, Prefetched};
 use carecord_proto::carecord::privdata::{Digest, PullRequest};
 use rand::seq::SliceRandom;
 
@@ -111,13 +111,17 @@ fn apart(
 
 /// The positions of what a peer's organisation should have.
 fn of_member(channel: &Channel, remote: &RemotePeer, missing: &[Missing]) -> Vec<usize> {
-    let mut known: BTreeMap<(&str, &str), bool> = BTreeMap::new();
+    let mut known: BTreeMap<(&str, &str, u64), bool> = BTreeMap::new();
     let (mut asked, mut keys) = (Vec::new(), 0);
     for (index, wanted) in missing.iter().enumerate() {
         let (namespace, name) = (wanted.spot.namespace.as_str(), wanted.spot.collection.as_str());
-        let has = *known.entry((namespace, name)).or_insert_with(|| {
-            let found = channel.ledger().collection(namespace, name).ok().flatten();
-            found.is_some_and(|collection| collection.has_member(&remote.node.msp_id))
+        let has = *known.entry((namespace, name, wanted.spot.block)).or_insert_with(|| {
+            let is_member = |found: Result<Option<Arc<Collection>>, _>| {
+                found.ok().flatten().is_some_and(|found| found.has_member(&remote.node.msp_id))
+            };
+            // All members of that time may have been replaced since.
+            is_member(channel.ledger().collection(namespace, name))
+                || is_member(channel.ledger().collection_at(namespace, name, wanted.spot.block))
         });
         // A single set may have more keys than that.
         let fits = asked.is_empty() || keys + wanted.keys.len() <= MAX_KEYS;

@@ -159,8 +159,10 @@ fn found(caller: &Caller, digests: &[Digest]) -> Result<Vec<FoundSet>, carecord_
         let mut is_admitted = |block| match known.entry((namespace, collection, block)) {
             Entry::Occupied(known) => Ok(*known.get()),
             Entry::Vacant(new) => {
+                // A member that was added later gets the older data. One that has left gets what it was a member for.
+                let now = ledger.collection(namespace, collection)?;
                 let then = ledger.collection_at(namespace, collection, block)?;
-                Ok(*new.insert(then.is_some_and(|then| may_have(&then, caller))))
+                Ok(*new.insert(now.iter().chain(&then).any(|found| may_have(found, caller))))
             }
         };
         if !is_admitted(*block)? {

@@ -49,12 +49,12 @@ fn wards() -> StaticCollectionConfig {
     collection("wards", "OR('AMSP.member','BMSP.member')")
 }
 
-async fn deploy(world: &World, collections: Vec<StaticCollectionConfig>) {
+async fn deploy(world: &World, sequence: i64, collections: Vec<StaticCollectionConfig>) {
     let config = |one| CollectionConfig {
         payload: Some(collection_config::Payload::StaticCollectionConfig(one)),
     };
     let config = collections.into_iter().map(config).collect();
-    let mut args = definition("mischief", EITHER, 1, false);
+    let mut args = definition("mischief", EITHER, sequence, false);
     args.collections = Some(CollectionConfigPackage { config });
     world.deploy_definition(args).await;
 }
@@ -64,7 +64,7 @@ pub(crate) async fn three(change: impl FnOnce(&mut StaticCollectionConfig)) -> W
     let world = World::acquainted(&ORGS, |_, _, _| {}).await;
     let mut wards = wards();
     change(&mut wards);
-    deploy(&world, vec![wards, collection("own", "OR('AMSP.member')")]).await;
+    deploy(&world, 1, vec![wards, collection("own", "OR('AMSP.member')")]).await;
     world
 }
 
@@ -203,6 +203,15 @@ async fn a_member_that_was_away_is_given_what_it_missed() {
 }
 
 #[tokio::test]
+async fn an_organisation_that_replaces_all_members_gets_the_older_data() {
+    let world = three(|_| {}).await;
+    put(&world.client(A, A), "wards", KEY, &["AMSP"]).await.expect("committed");
+    let collections = ["wards", "own"].map(|name| collection(name, "OR('CMSP.member')"));
+    deploy(&world, 2, collections.into()).await;
+    comes_to_have(&world, C).await;
+}
+
+#[tokio::test]
 async fn a_peer_that_is_no_member_endorses_only_what_a_member_has() {
     let world = three(|_| {}).await;
     put(&world.client(C, C), "wards", KEY, &["CMSP"]).await.expect("handed to a member");
@@ -257,7 +266,7 @@ async fn a_gateway_plans_with_members_where_private_data_is_read_or_transient_da
     let mut guarded = collection("own", "OR('AMSP.member')");
     guarded.endorsement_policy = definition_policy("AND('AMSP.peer','CMSP.peer')");
     let world = World::acquainted(&ORGS, |_, _, _| {}).await;
-    deploy(&world, vec![guarded]).await;
+    deploy(&world, 1, vec![guarded]).await;
     let refused = put(&world.client(A, A), "own", KEY, &[]).await.expect_err("it is protected");
     assert_eq!(refused.code(), Code::FailedPrecondition);
     assert!(refused.message().contains("not in the distribution policy"), "{refused}");

@@ -175,10 +175,22 @@ pub(super) fn read_pending(stored: &[u8]) -> Option<HashedKey> {
 }
 
 pub(super) fn collections(namespace: &str, block: u64) -> Vec<u8> {
-    let mut out = vec![b'Q'];
-    name(&mut out, namespace.as_bytes());
+    let mut out = collections_of(namespace);
     out.extend_from_slice(&(!block).to_be_bytes());
     out
+}
+
+/// Every stored definition of a chaincode's collections.
+pub(super) fn collections_of(namespace: &str) -> Vec<u8> {
+    let mut out = vec![b'Q'];
+    name(&mut out, namespace.as_bytes());
+    out
+}
+
+/// The chaincode and the block of a stored definition.
+pub(super) fn read_collections(stored: &[u8]) -> Option<(&str, u64)> {
+    let (namespace, block) = split_name(stored.strip_prefix(b"Q")?)?;
+    Some((std::str::from_utf8(namespace).ok()?, !u64::from_be_bytes(block.try_into().ok()?)))
 }
 
 /// The range of all rows whose key begins like this.

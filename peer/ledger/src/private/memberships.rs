@@ -94,8 +94,16 @@ impl PrivateStore {
         // The end is not part of a scan, and no definition lies in block 0.
         let rows = self.engine.scan(COLUMN, &from, &to, 1)?;
         let Some((stored, value)) = rows.into_iter().next() else { return Ok(None) };
-        let package = definition::bytes(value);
-        let package = package.and_then(|bytes| CollectionConfigPackage::decode(bytes).ok());
-        package.map(Some).ok_or_else(|| damaged(&stored))
+        stored_collections(&stored, value).map(Some)
     }
+}
+
+/// Decodes the row of a definition's collections.
+pub(super) fn stored_collections(
+    key: &[u8],
+    value: bytes::Bytes,
+) -> Result<CollectionConfigPackage, EngineError> {
+    let package = definition::bytes(value);
+    let package = package.and_then(|bytes| CollectionConfigPackage::decode(bytes).ok());
+    package.ok_or_else(|| damaged(key))
 }

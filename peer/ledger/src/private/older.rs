@@ -1,6 +1,6 @@
-//! Private data from before the snapshot that a ledger began with: the hashes are there, the values are with other members.
+//! Private data from before this peer held its collection: the hashes are there, the values are with other members.
 //!
-//! A snapshot names no write sets, only keys as they are. So what one transaction left of a collection is listed as missing
+//! The state names no write sets, only keys as they are. So what one transaction left of a collection is listed as missing
 //! by its hashes, and a member is asked for the values that are still current.
 
 use std::collections::BTreeMap;
@@ -22,7 +22,7 @@ use crate::state::{Engine, EngineError, Key, StateView, WriteBatch, damaged};
 /// Hashed keys that are listed in one write, and kept sets that are read at a time.
 const CHUNK: usize = 4096;
 
-/// What is listed as missing while a snapshot is read.
+/// What is listed as missing while hashed keys are read.
 pub(crate) struct Older<'a> {
     store: &'a PrivateStore,
     missing: BTreeMap<Spot, Missing>,

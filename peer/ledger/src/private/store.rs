@@ -1,5 +1,6 @@
 //! The durable part: write sets by transaction id until the transaction is committed, then by block.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
 
@@ -25,6 +26,8 @@ pub(crate) struct PrivateStore {
     pub(super) usage: Mutex<Usage>,
     /// Held while files are rewritten.
     pub(super) rewriting: Mutex<()>,
+    /// Chaincode, name and first held block of the collections whose older keys were listed since this store was opened.
+    pub(super) listed_collections: Mutex<BTreeSet<(String, String, u64)>>,
 }
 
 // === impl PrivateStore ===
@@ -53,6 +56,7 @@ impl PrivateStore {
             has_purged: AtomicBool::new(has_purged),
             usage: Mutex::new(usage),
             rewriting: Mutex::default(),
+            listed_collections: Mutex::default(),
         })
     }
 

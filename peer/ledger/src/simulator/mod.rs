@@ -19,6 +19,7 @@ use prost::Message;
 
 use crate::definition::{self, Definition, DefinitionError};
 use crate::index::Savepoint;
+use crate::ledger::Ledger;
 use crate::state::{EngineError, Read, StateView, Versioned};
 use range::OpenRange;
 
@@ -66,12 +67,24 @@ pub enum SimulationError {
         /// The key.
         key: String,
     },
+    /// A query of a collection whose older data has not all arrived.
+    #[error(
+        "private data of [{namespace}:{collection}] is not available for queries: this peer is still fetching what was written before it held the collection. Try again, or ask another member's peer"
+    )]
+    OlderDataAwaited {
+        /// The chaincode.
+        namespace: String,
+        /// The collection.
+        collection: String,
+    },
 }
 
 /// One transaction's simulation on a snapshot of state.
 pub struct Simulator<'a> {
     tx_id: String,
     snapshot: Box<dyn Read + 'a>,
+    /// Absent in tests that have only a state.
+    ledger: Option<&'a Ledger>,
     height: u64,
     rwset: RwSetBuilder,
     ranges: BTreeMap<u64, OpenRange>,
@@ -116,6 +129,7 @@ impl<'a> Simulator<'a> {
         Ok(Simulator {
             tx_id: tx_id.to_owned(),
             snapshot,
+            ledger: None,
             height,
             rwset: RwSetBuilder::new(),
             ranges: BTreeMap::new(),
@@ -125,6 +139,10 @@ impl<'a> Simulator<'a> {
             scanned: false,
             written: false,
         })
+    }
+
+    pub(crate) fn of_ledger(self, ledger: &'a Ledger) -> Self {
+        Self { ledger: Some(ledger), ..self }
     }
 
     /// The height of the state this simulation sees.
@@ -254,9 +272,21 @@ impl<'a> Simulator<'a> {
         Ok(())
     }
 
-    fn about_to_scan_private(&mut self) -> Result<(), SimulationError> {
+    fn about_to_scan_private(
+        &mut self,
+        namespace: &str,
+        collection: &str,
+    ) -> Result<(), SimulationError> {
         if self.written {
             return Err(SimulationError::PrivateScan(self.tx_id.clone()));
+        }
+        if let Some(ledger) = self.ledger
+            && ledger.awaits_older(namespace, collection, &*self.snapshot)?
+        {
+            return Err(SimulationError::OlderDataAwaited {
+                namespace: namespace.to_owned(),
+                collection: collection.to_owned(),
+            });
         }
         self.scanned = true;
         Ok(())

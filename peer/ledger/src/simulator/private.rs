@@ -64,7 +64,7 @@ impl Simulator<'_> {
         (start, end): (&str, &str),
         limit: usize,
     ) -> Result<Vec<(String, Bytes)>, SimulationError> {
-        self.about_to_scan_private()?;
+        self.about_to_scan_private(namespace, collection)?;
         let range = (start.as_bytes(), end.as_bytes());
         let rows = self.state().private_range(namespace, collection, range, limit)?;
         let text = |key: &[u8]| String::from_utf8_lossy(key).into_owned();

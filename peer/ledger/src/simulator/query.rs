@@ -20,7 +20,7 @@ impl Simulator<'_> {
         deadline: Instant,
     ) -> Result<Results, QueryError> {
         if scope.is_private() {
-            self.about_to_scan_private()?;
+            self.about_to_scan_private(&scope.namespace, &scope.collection)?;
         } else if query.is_paginated {
             self.about_to_page()?;
         }

@@ -13,6 +13,7 @@
 //! | Private | `R` | the newest file before files were last rewritten |
 //! | Private | `V` namespace collection key | value, of collections that this peer holds |
 //! | Private | `K` namespace collection key-hash | the key behind the hash |
+//! | Private | `O` namespace collection | the block since which this peer holds the collection, once it has all older values |
 //! | Private | `C`, `I`, `J` | the indexes of rich queries: see `crate::query::layout` |
 //!
 //! The folder `private` is an engine of its own, whose rows are in `crate::private::keys`.
@@ -84,6 +85,10 @@ pub(crate) enum Key<'a> {
     Savepoint,
     Format,
     Rewritten,
+    OlderComplete {
+        namespace: &'a str,
+        collection: &'a str,
+    },
     Private {
         namespace: &'a str,
         collection: &'a str,
@@ -101,7 +106,10 @@ impl Key<'_> {
         match self {
             Key::Public { .. } | Key::Hashed { .. } => Column::State,
             Key::History { .. } | Key::HistoryOf { .. } => Column::History,
-            Key::Private { .. } | Key::PrivateName { .. } | Key::Rewritten => Column::Private,
+            Key::Private { .. }
+            | Key::PrivateName { .. }
+            | Key::OlderComplete { .. }
+            | Key::Rewritten => Column::Private,
             _ => Column::Index,
         }
     }
@@ -126,6 +134,9 @@ impl Key<'_> {
             Key::Savepoint => row(b"S"),
             Key::Format => row(b"F"),
             Key::Rewritten => row(b"R"),
+            Key::OlderComplete { namespace, collection } => {
+                row(b"O").name(namespace).name(collection)
+            }
             Key::Private { namespace, collection, key } => {
                 row(b"V").name(namespace).name(collection).rest(key)
             }
@@ -230,6 +241,7 @@ mod tests {
         let name = Key::PrivateName { namespace, collection, key_hash: b"h" };
         check(name, format!("K{ns}{c}h"));
         check(Key::Rewritten, "R".into());
+        check(Key::OlderComplete { namespace, collection }, format!("O{ns}{c}"));
         let history = Key::History { namespace, key: b"k", block: 1, tx: 2 }.bytes();
         let end = [[0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xfe], [0xff; 8]].concat();
         assert_eq!(history[11..history.len() - 1], end[..15]);

@@ -11,6 +11,7 @@ mod flips;
 mod fuzz;
 mod golden;
 mod killers;
+mod later_members;
 mod members;
 mod network;
 mod odd_snapshots;

@@ -216,7 +216,16 @@ pub fn key_policy(rule: &str) -> KeyMetadata {
 }
 
 pub fn collection(name: &str, policy: Option<&str>, block_to_live: u64) -> CollectionConfig {
-    let members = dsl::parse("OR('Org1MSP.member','Org2MSP.member')").unwrap();
+    collection_of("OR('Org1MSP.member','Org2MSP.member')", name, policy, block_to_live)
+}
+
+pub fn collection_of(
+    members: &str,
+    name: &str,
+    policy: Option<&str>,
+    block_to_live: u64,
+) -> CollectionConfig {
+    let members = dsl::parse(members).unwrap();
     let config = StaticCollectionConfig {
         name: name.into(),
         member_orgs_policy: Some(CollectionPolicyConfig {
