@@ -142,7 +142,7 @@ impl Host {
     }
 
     fn write(&self, ports: &mut Vec<u16>, output: Output) -> Outcome<HostReport> {
-        let _alone = bringup::host::begin(&self.dir)?;
+        let _alone = bringup::unfinished::begin(&self.dir)?;
         let mut ledgers = Vec::new();
         for node in &self.nodes {
             let data = directory::data_dir(&self.dir, node);
@@ -166,7 +166,7 @@ impl Host {
             let json = serde_json::to_vec_pretty(&report).map_err(failure::plan)?;
             replace_file(&self.dir.root().join(RECORD), &json)?;
             directory::write(self, credentials, ports)?;
-            bringup::host::end(&self.dir);
+            bringup::unfinished::end(&self.dir);
         }
         Ok(report)
     }

@@ -22,6 +22,7 @@ pub mod configuring;
 mod connection_profile;
 mod consortium;
 pub mod demo;
+mod detached;
 pub mod founding;
 mod further_host;
 mod homes;

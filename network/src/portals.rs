@@ -129,7 +129,7 @@ impl Home {
         crate::services::start(&self.dir, &arguments, &log, &self.pid_file())
     }
 
-    /// Whether its process runs. A portal writes its pid file once it listens, or waits as a standby.
+    /// Whether its process runs. A supervised portal writes its pid file once it listens, or waits as a standby.
     pub fn runs(&self) -> bool {
         self.process().is_some()
     }

@@ -20,8 +20,6 @@ const WATCHDOG_USEC: &str = "WATCHDOG_USEC";
 const PINGS_PER_TIMEOUT: u32 = 4;
 /// The variable that operators set under any other supervisor.
 pub(crate) const SUPERVISED: &str = "CARECORD_SUPERVISED";
-/// A command sets this for a node that it starts.
-pub(crate) const PID_FILE: &str = "CARECORD_STARTED_PID_FILE";
 
 /// Whether `variable`, a `NAME=VALUE` from the environment of the process `pid`, shows a supervisor.
 pub(crate) fn is_named_by(variable: &[u8], pid: i32) -> bool {
@@ -58,8 +56,9 @@ pub(crate) fn record(pid_file: &Path) {
     }
 }
 
-/// Tells systemd that this process is ready.
+/// Tells systemd, or the command that has started this process, that it is ready.
 pub(crate) fn notify_ready() {
+    crate::detached::tell_ready();
     if let Ok(socket) = std::env::var(NOTIFY_SOCKET)
         && let Err(error) = send(&socket, "READY=1")
     {

@@ -89,12 +89,13 @@ pub fn restore_host(from: &Path, to: &Path, passphrase: &str) -> Outcome<Restore
         .at(from.display()));
     }
     let archive = pieces::Reader::open(from, passphrase)?;
-    let _alone =
-        bringup::host::begin(&dir).map_err(|it| match it.code() == Code::OldFolder.text() {
+    let _alone = bringup::unfinished::begin(&dir).map_err(|it| {
+        match it.code() == Code::OldFolder.text() {
             true => Failure::new(Code::BackupPlace, "the directory is not empty")
                 .at(dir.root().display()),
             false => it,
-        })?;
+        }
+    })?;
     files(from, dir.root(), &manifest)?;
     let failed = |error: std::io::Error| Failure::file(dir.root(), &error);
     let file = archive::unpack(archive, dir.root()).map_err(failed)?;
@@ -104,7 +105,7 @@ pub fn restore_host(from: &Path, to: &Path, passphrase: &str) -> Outcome<Restore
     super::status::record(&dir, &manifest)?;
     sync_folders(dir.root()).map_err(failed)?;
     dir.write(&file)?;
-    bringup::host::end(&dir);
+    bringup::unfinished::end(&dir);
     Ok(Restored::of(manifest, dir.root().to_owned(), dir.network_file()))
 }
 

@@ -55,6 +55,20 @@ fn own(config_file: &Path) -> &Path {
 
 /// Adds a CA for every organisation that has none.
 pub fn add_all(dir: &NetworkDir, file: NetworkFile, output: Output) -> Outcome<NetworkFile> {
+    let nodes_before = file.nodes.len();
+    let file = with_all(dir, file, output)?;
+    if file.nodes.len() > nodes_before {
+        save(dir, &file)?;
+    }
+    Ok(file)
+}
+
+/// The same without writing `network.json`.
+pub(super) fn with_all(
+    dir: &NetworkDir,
+    file: NetworkFile,
+    output: Output,
+) -> Outcome<NetworkFile> {
     let without: Vec<String> = file
         .organisations
         .iter()
@@ -77,7 +91,7 @@ pub fn add_all(dir: &NetworkDir, file: NetworkFile, output: Output) -> Outcome<N
             || carecord_ca::attributes::ROLES.map(str::to_owned).to_vec(),
             |organisation| organisation.roles.clone(),
         );
-        file = add(dir, file, name, roles)?;
+        file = with_one(dir, file, name, roles)?;
     }
     step.done(&format!("{} organisations have one", file.organisations.len()));
     Ok(file)
@@ -90,6 +104,17 @@ pub(crate) fn has_ca(file: &NetworkFile, organisation: &str) -> bool {
 
 /// Adds a CA node for `organisation`, which may give `roles`; it is started like any node that does not run.
 pub fn add(
+    dir: &NetworkDir,
+    file: NetworkFile,
+    organisation: &str,
+    roles: Vec<String>,
+) -> Outcome<NetworkFile> {
+    let file = with_one(dir, file, organisation, roles)?;
+    save(dir, &file)?;
+    Ok(file)
+}
+
+fn with_one(
     dir: &NetworkDir,
     mut file: NetworkFile,
     organisation: &str,
@@ -115,7 +140,6 @@ pub fn add(
         crate::test_network::use_known_secret(&node, own.registrar_secret.as_deref())?;
     }
     file.nodes.push(node);
-    save(dir, &file)?;
     Ok(file)
 }
 

@@ -2,13 +2,11 @@
 //!
 //! The parts are those of a whole network. A host has one node of each kind, on ports that follow each other.
 
-use std::fs::File;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 use super::genesis::Parts;
 use super::ports::Addresses;
-use super::{cas, credentials, files, init, now_unix_s, save};
-use crate::backup;
+use super::{cas, credentials, files, now_unix_s, save, unfinished};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::node::Kind;
@@ -16,9 +14,6 @@ use crate::node::config::NodeConfig;
 use crate::state::host::{SCHEMA, host_of};
 use crate::state::{NetworkDir, NetworkFile, NodeEntry};
 use crate::topology::{Node, Organisation, OrganisationRole, Topology, User};
-
-/// Marks a folder whose making was cut short; the next try may empty it.
-const UNFINISHED: &str = "unfinished";
 
 /// Ports, counted from a host's first: those that others call, then those for this machine alone.
 const ORDERER: u16 = 0;
@@ -66,7 +61,7 @@ pub fn make(
     plan: &Plan,
     finish: impl FnOnce(&NetworkFile) -> Outcome<()>,
 ) -> Outcome<NetworkFile> {
-    let _alone = begin(dir)?;
+    let _alone = unfinished::begin(dir)?;
     let mut nodes = vec![plan.place.node(&plan.peer, &plan.organisation, OrganisationRole::Peer)];
     nodes.extend(
         plan.orders
@@ -89,7 +84,7 @@ pub fn make(
     file.nodes.push(ca);
     finish(&file)?;
     save(dir, &file)?;
-    end(dir);
+    unfinished::end(dir);
     Ok(file)
 }
 
@@ -100,7 +95,7 @@ pub(crate) fn make_further(
     install_cas: impl FnOnce() -> Outcome<()>,
     finish: impl FnOnce(&NetworkFile) -> Outcome<()>,
 ) -> Outcome<()> {
-    let _alone = begin(dir)?;
+    let _alone = unfinished::begin(dir)?;
     install_cas()?;
     let nodes = vec![plan.place.node(&plan.peer, &plan.organisation, OrganisationRole::Peer)];
     let topology = topology(&plan.organisation, nodes, plan.users.clone());
@@ -114,36 +109,8 @@ pub(crate) fn make_further(
     let file = NetworkFile { schema: SCHEMA.to_owned(), ..file };
     finish(&file)?;
     save(dir, &file)?;
-    end(dir);
+    unfinished::end(dir);
     Ok(())
-}
-
-/// Begins to fill a folder that is new, empty, or was left unfinished; `network.json` is to come last. Others wait until the answer is dropped.
-pub(crate) fn begin(dir: &NetworkDir) -> Outcome<File> {
-    let path = dir.root().join(UNFINISHED);
-    if !path.exists() {
-        init::refuse_old_folder(dir)?;
-    }
-    crate::state::private_dir(dir.root())?;
-    let mark = File::create(&path).and_then(|mark| mark.lock().map(|()| mark));
-    let mark = mark.map_err(|error| Failure::file(&path, &error))?;
-    // Without the mark, the next attempt would refuse the files of this one.
-    carecord_files::sync_directory(dir.root()).map_err(|error| Failure::file(&path, &error))?;
-    if dir.has_network() {
-        init::refuse_old_folder(dir)?;
-    }
-    // What somebody else has put there since stays.
-    for part in
-        backup::PARTS.iter().chain(&["nodes", backup::ARCHIVE]).map(|name| dir.root().join(name))
-    {
-        let _ = std::fs::remove_file(&part).or_else(|_| std::fs::remove_dir_all(&part));
-    }
-    Ok(mark)
-}
-
-/// Beside `network.json` the mark means nothing, so it may as well stay.
-pub(crate) fn end(dir: &NetworkDir) {
-    let _ = std::fs::remove_file(dir.root().join(UNFINISHED));
 }
 
 /// Gives a host the orderer `name`, unless it has that.

@@ -5,8 +5,10 @@ use std::fs::File;
 use std::io::{ErrorKind, Seek, Write};
 use std::net::{TcpListener, ToSocketAddrs};
 use std::path::Path;
+use std::time::{Duration, Instant};
 
 use crate::codes::Code;
+use crate::detached::DELETION_CHECK_INTERVAL;
 use crate::error::{Failure, Outcome};
 use crate::state::{NetworkFile, NodeEntry};
 use crate::topology::{Node, OrganisationRole, Topology};
@@ -17,6 +19,7 @@ const FIRST_PORT: u16 = 17_000;
 const LAST_PORT: u16 = 31_999;
 /// Names a file through which the networks of one machine take ports in turn.
 const COUNTER_VARIABLE: &str = "CARECORD_PORT_COUNTER";
+const POLL: Duration = Duration::from_millis(50);
 
 /// Where a node listens.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -80,6 +83,11 @@ pub(crate) fn check_free<R: std::fmt::Display>(
     address: &str,
     remedy: impl FnOnce() -> R,
 ) -> Outcome<()> {
+    // The nodes of a directory that has just been deleted are about to end.
+    let deadline = Instant::now() + 3 * DELETION_CHECK_INTERVAL;
+    while is_taken(address) && Instant::now() < deadline {
+        std::thread::sleep(POLL);
+    }
     let Err(error) = bind(address) else { return Ok(()) };
     let (cause, hint) = match error.kind() {
         ErrorKind::AddrInUse => (

@@ -1,9 +1,5 @@
 //! `up`: one process per node, each waited for until it is healthy.
 
-use std::fs::OpenOptions;
-use std::os::unix::process::CommandExt;
-use std::path::Path;
-use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use carecord_ca::service::PASSPHRASE_VARIABLE;
@@ -11,6 +7,7 @@ use carecord_monitoring::otlp;
 
 use super::{health, lost_chain, moves};
 use crate::codes::Code;
+use crate::detached::{self, Started};
 use crate::error::{Failure, Outcome};
 use crate::membership::ca_of;
 use crate::node::config::NodeConfig;
@@ -18,23 +15,10 @@ use crate::output::Output;
 use crate::process::Process;
 use crate::renewal::automatic::directory_of;
 use crate::state::{NetworkFile, NodeEntry};
-use crate::supervisor;
 
 const POLL: Duration = Duration::from_millis(20);
 /// How long a failing node gets to exit.
 const EXIT_PATIENCE: Duration = Duration::from_secs(6);
-/// Lines of a log that a failure shows.
-const LOG_LINES: usize = 5;
-/// A node that ends without a word on a disk with less room had none to say so.
-const FULL_BYTES: u64 = 1 << 20;
-
-/// A node that was just spawned.
-struct Started<'a> {
-    node: &'a NodeEntry,
-    /// Where the log of this run begins.
-    log_begin: u64,
-    child: Child,
-}
 
 /// The nodes that do not run.
 pub fn waiting(file: &NetworkFile) -> Vec<&NodeEntry> {
@@ -51,11 +35,11 @@ pub fn start(file: &NetworkFile, patience: Duration, output: Output) -> Outcome<
     waiting.iter().try_for_each(|node| moves::check_free(file, node))?;
     lost_chain::restore(file, &waiting, output)?;
     let step = output.step("nodes");
-    let started = Vec::from_iter(waiting.iter().map(|node| Started::new(node)));
+    let started = Vec::from_iter(waiting.iter().map(|node| spawn(node)));
     let (deadline, mut failed) = (Instant::now() + patience, Vec::new());
     for (node, started) in waiting.iter().zip(started) {
         step.progress(&format!("waiting for {}", node.name));
-        if let Err(failure) = started.and_then(|mut started| started.wait_healthy(deadline)) {
+        if let Err(failure) = started.and_then(|started| wait_healthy(node, started, deadline)) {
             failed.push((node.name.as_str(), failure));
         }
     }
@@ -123,101 +107,34 @@ fn signs_with_ca_keys(node: &NodeEntry) -> bool {
     node.role == super::cas::ROLE || file.is_some_and(|it| ca_of(&it, &node.organisation).is_err())
 }
 
-fn spawn(node: &NodeEntry, log_begin: u64) -> Outcome<Child> {
-    let failed = |path: &Path, error: &std::io::Error| Failure::file(path, error);
-    let own = std::env::current_exe().map_err(|error| {
-        Failure::new(Code::File, format!("cannot find the carecord binary: {error}"))
-    })?;
-    if let Some(folder) = node.log_file.parent() {
-        carecord_files::create_directory(folder).map_err(|error| failed(folder, &error))?;
-    }
-    let log = OpenOptions::new()
-        .create(true)
-        .append(true)
-        .open(&node.log_file)
-        .map_err(|error| failed(&node.log_file, &error))?;
-    let errors = log.try_clone().map_err(|error| failed(&node.log_file, &error))?;
-    let mut command = Command::new(&own);
+fn spawn(node: &NodeEntry) -> Outcome<Started> {
+    check(node)?;
+    let mut command = detached::command(["node", "run", &node.role, "--config"])?;
+    command.arg(&node.config_file);
+    command.args(otlp::address().into_iter().flat_map(|address| ["--otlp", address]));
     if !signs_with_ca_keys(node) {
         command.env_remove(PASSPHRASE_VARIABLE);
     }
-    let mut child = command
-        .args(["node", "run", &node.role, "--config"])
-        .arg(&node.config_file)
-        .args(otlp::address().into_iter().flat_map(|address| ["--otlp", address]))
-        .env_remove(supervisor::NOTIFY_SOCKET)
-        .env_remove(supervisor::SUPERVISED)
-        .env(supervisor::PID_FILE, &node.pid_file)
-        .stdin(Stdio::piped())
-        .stdout(log)
-        .stderr(errors)
-        // A group of its own, so that Ctrl-C at the terminal reaches only the command that the user started.
-        .process_group(0)
-        .spawn()
-        .map_err(|error| failed(&own, &error))?;
-    match Process::running(child.id()) {
-        Some(process) => process.write(&node.pid_file)?,
-        None => return Err(stopped(node, log_begin, "at once")),
-    }
-    // The node waits for this.
-    drop(child.stdin.take());
-    Ok(child)
+    Started::spawn(&node.name, command, &node.log_file, &node.pid_file)
 }
 
-// === impl Started ===
-
-impl<'a> Started<'a> {
-    fn new(node: &'a NodeEntry) -> Outcome<Self> {
-        check(node)?;
-        let log_begin = std::fs::metadata(&node.log_file).map_or(0, |log| log.len());
-        Ok(Self { node, log_begin, child: spawn(node, log_begin)? })
-    }
-
-    fn wait_healthy(&mut self, deadline: Instant) -> Outcome<()> {
-        let node = self.node;
-        loop {
-            let reason = match health::healthy(node) {
-                Ok(()) => return Ok(()),
-                Err(reason) => reason,
-            };
-            if let Some(failure) = health::degraded(&reason) {
-                return Err(failure.at(&node.name));
-            }
-            if let Ok(Some(status)) = self.child.try_wait() {
-                return Err(stopped(node, self.log_begin, &status.to_string()));
-            }
-            if Instant::now() >= deadline {
-                return Err(Failure::new(Code::NodeSlow, format!("not healthy in time: {reason}"))
-                    .at(&node.name)
-                    .hint(format!("its log is {}", node.log_file.display())));
-            }
-            std::thread::sleep(POLL);
+fn wait_healthy(node: &NodeEntry, mut started: Started, deadline: Instant) -> Outcome<()> {
+    loop {
+        // Before it is ready, the answer at its address may be that of another network's node.
+        let is_own_answer = started.is_ready()?;
+        let reason = match health::healthy(node) {
+            Ok(()) if is_own_answer => return Ok(()),
+            Ok(()) => "it is still starting".to_owned(),
+            Err(reason) => reason,
+        };
+        if let Some(failure) = health::degraded(&reason).filter(|_| is_own_answer) {
+            return Err(failure.at(&node.name));
         }
+        if Instant::now() >= deadline {
+            return Err(Failure::new(Code::NodeSlow, format!("not healthy in time: {reason}"))
+                .at(&node.name)
+                .hint(format!("its log is {}", node.log_file.display())));
+        }
+        std::thread::sleep(POLL);
     }
-}
-
-/// In the node's own words if it said why it ended, else with the end of its log.
-fn stopped(node: &NodeEntry, log_begin: u64, how: &str) -> Failure {
-    Process::forget(&node.pid_file);
-    let log = std::fs::read(&node.log_file).unwrap_or_default();
-    let begin = usize::try_from(log_begin).unwrap_or(usize::MAX).min(log.len());
-    let log = String::from_utf8_lossy(&log[begin..]);
-    if let Some(failure) = Failure::read(&log) {
-        return failure;
-    }
-    let is_full =
-        |disk: rustix::fs::StatVfs| disk.f_bavail.saturating_mul(disk.f_frsize) < FULL_BYTES;
-    if rustix::fs::statvfs(&node.log_file).is_ok_and(is_full) {
-        return Failure::file(&node.log_file, &std::io::ErrorKind::StorageFull.into());
-    }
-    let lines: Vec<&str> = log.lines().rev().take(LOG_LINES).collect();
-    let end: Vec<&str> = lines.into_iter().rev().collect();
-    let cause = if end.is_empty() {
-        format!("the node stopped ({how}) and wrote no log")
-    } else {
-        format!("the node stopped ({how}); its log ends:\n    {}", end.join("\n    "))
-    };
-    Failure::new(Code::NodeStopped, cause)
-        .at(&node.name)
-        .hint(format!("the whole log is {}", node.log_file.display()))
 }

@@ -6,7 +6,7 @@ use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
 /// Waits for Ctrl-C or SIGTERM. From its first poll on, neither ends the process.
-pub(super) async fn wait_for_interrupt() -> Outcome<()> {
+async fn wait_for_interrupt() -> Outcome<()> {
     let mut interrupt = catch(SignalKind::interrupt())?;
     let mut terminate = catch(SignalKind::terminate())?;
     tokio::select! {

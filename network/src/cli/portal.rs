@@ -100,6 +100,7 @@ impl Portal {
                 home.restart().and_then(|()| show(&home, output))
             }
             Self::Run { folder, organisation, operations } => {
+                crate::detached::await_starter();
                 run(&folder, &organisation, operations)
             }
             Self::Stop { folder, organisation } => {

@@ -40,6 +40,7 @@ struct Monitor {
 
 impl SyncService {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
+        crate::detached::await_starter();
         let registry = Registry::new();
         let monitor = Monitor {
             address: self.operations,

@@ -2,7 +2,7 @@
 
 use std::os::unix::process::CommandExt;
 use std::path::Path;
-use std::process::Command;
+use std::process::{Command, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -59,7 +59,7 @@ pub fn run_with(
     path: &Path,
     built_in: impl FnOnce() -> Vec<Arc<dyn Chaincode>>,
 ) -> Outcome<()> {
-    super::started::await_starter();
+    crate::detached::await_starter();
     let config = NodeConfig::load(path)?;
     super::data::prepare(&config, path)?;
     let observed = Observed::new(&config, path)?;
@@ -99,7 +99,7 @@ pub(super) fn start_again() -> Failure {
             .filter(|it| it.exists())
             .unwrap_or_else(|| "/proc/self/exe".into()),
     );
-    let error = command.args(arguments.iter().skip(1)).exec();
+    let error = command.args(arguments.iter().skip(1)).stdin(Stdio::null()).exec();
     Failure::new(Code::NodeStopped, format!("cannot restart: {error}"))
 }
 

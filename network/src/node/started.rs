@@ -9,15 +9,6 @@ use crate::supervisor;
 
 static PID_FILE: OnceLock<PathBuf> = OnceLock::new();
 
-/// A command that starts a node writes its pid file, and then closes the node's standard input.
-/// If the command is killed in between, the node writes the file.
-pub(super) fn await_starter() {
-    if let Some(pid_file) = std::env::var_os(supervisor::PID_FILE) {
-        let _ = std::io::copy(&mut std::io::stdin(), &mut std::io::sink());
-        supervisor::record(Path::new(&pid_file));
-    }
-}
-
 /// Opening the data can take long. A supervised node is recorded before that, so that no command starts a second process.
 pub(super) fn begin(config: &NodeConfig, config_file: &Path) {
     if config.root.is_none() && !supervisor::is_present() {

@@ -23,15 +23,13 @@ pub(in crate::cli) struct Down {
 impl Down {
     pub(super) fn run(self, output: Output) -> Outcome<()> {
         let dir = NetworkDir::new(&self.folder.dir)?;
-        let file = dir.read()?;
-        let named =
-            self.nodes.iter().map(|name| file.own_node(name)).collect::<Outcome<Vec<_>>>()?;
-        if named.is_empty() {
-            crate::portals::stop(&dir)?;
-            crate::consortium::sources::stop_all(&dir)?;
-        }
-        let stopped =
-            if named.is_empty() { bringup::stop(&file)? } else { bringup::stop_nodes(&named)? };
+        let stopped = if self.nodes.is_empty() {
+            bringup::stop_with_services(&dir)?
+        } else {
+            let file = dir.read()?;
+            let named = self.nodes.iter().map(|name| file.own_node(name));
+            bringup::stop_nodes(&named.collect::<Outcome<Vec<_>>>()?)?
+        };
         let value = json!({"schema": "carecord.down/v1", "stopped": stopped});
         output.result(&value, || format!("{stopped} nodes stopped"));
         Ok(())

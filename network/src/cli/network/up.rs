@@ -1,5 +1,6 @@
 //! `carecord network up`.
 
+use std::fs::File;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
@@ -10,21 +11,23 @@ use serde_json::json;
 use crate::backup::unfinished;
 use crate::bringup::{self, moves};
 use crate::cli::host;
-use crate::cli::interrupt::wait_for_interrupt;
+use crate::cli::interrupt::wait_for_interrupt_or_hangup;
 use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::configuring;
 use crate::error::{Failure, Outcome};
 use crate::homes::{self, declared};
 use crate::output::{Output, table};
-use crate::portals::{self, Home};
+use crate::portals::Home;
 use crate::session::Session;
-use crate::state::{NetworkDir, NetworkFile};
+use crate::state::{NetworkDir, NetworkFile, remove_if_present};
 use crate::topology::{Settings, Topology};
 use crate::{catch_up, connection_profile, test_network, verdict};
 
 /// The organisation of the demonstration network that has a portal.
 const DEMO_PORTAL: &str = "HospitalA";
+/// Exists, and is locked, while `network up` runs. So one that is not locked shows that the command was killed or failed.
+const RUNNING_MARKER: &str = "up.lock";
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Up {
@@ -53,23 +56,59 @@ pub(in crate::cli) struct Up {
     timeout: u64,
 }
 
+/// One run of the command on a whole network.
+#[derive(Default)]
+struct Run {
+    marker: Option<(PathBuf, File)>,
+    /// Whether the run before it did not finish. It may have started every node, which is then no reason to refuse.
+    is_resumed: bool,
+}
+
 // === impl Up ===
 
 impl Up {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
-        let begun = Instant::now();
         let dir = NetworkDir::new(&self.folder.dir)?;
-        let patience = Duration::from_secs(self.timeout);
-        let mut file = self.with_cas(&dir, self.prepare(&dir, output)?, output)?;
-        if file.is_host() {
-            return self.host(&dir, &file, output).await;
+        if self.detach {
+            return self.start(&dir, output).await?.finish();
         }
-        let moved = self.moved(&dir, &mut file, output)?;
+        let mut interrupt = Box::pin(wait_for_interrupt_or_hangup());
+        let started = tokio::select! {
+            // The nodes run in the background, so the signals must be caught before the first of them starts.
+            biased;
+            caught = &mut interrupt => caught.map(|()| None)?,
+            started = Box::pin(self.start(&dir, output)) => Some(started?),
+        };
+        if started.is_some() {
+            output.note("Ctrl-C stops the network; its data stays.");
+            interrupt.await?;
+        }
+        if dir.has_network() {
+            let step = output.step("stop");
+            step.done(&format!("{} nodes", bringup::stop_with_services(&dir)?));
+        }
+        match started {
+            Some(run) => run.finish(),
+            None => Err(Failure::new(Code::NodeStopped, "the start was interrupted")
+                .hint("run the same command again to resume it")),
+        }
+    }
+
+    async fn start(&self, dir: &NetworkDir, output: Output) -> Outcome<Run> {
+        let begun = Instant::now();
+        let patience = Duration::from_secs(self.timeout);
+        let mut file = self.with_cas(dir, self.prepare(dir, output)?, output)?;
+        if file.is_host() {
+            return self.host(dir, &file, output).await.map(|()| Run::default());
+        }
+        let moved = self.moved(dir, &mut file, output)?;
+        let run = Run::begin(dir)?;
         if moved.is_empty()
-            && let Err(refusal) = refuse_second_start(&dir, &file)
-            && !declared::is_unfinished(&dir).await
+            && !run.is_resumed
+            && let Err(refusal) = refuse_second_start(dir, &file)
+            && !declared::is_unfinished(dir).await
         {
-            return Err(refusal);
+            return run.finish().and(Err(refusal));
         }
         let brought_up = async {
             bringup::start(&file, patience, output)?;
@@ -77,15 +116,15 @@ impl Up {
             moves::announce(&session, &moved, patience).await?;
             let unserved = bringup::ready(&session, patience, output).await?;
             bringup::deploy(&session, &unserved, patience, output).await?;
-            Box::pin(declared::create(&dir, &unserved, output)).await?;
-            Ok(unserved)
+            Box::pin(declared::create(dir, &unserved, output)).await?;
+            all_running(&file).map(|()| unserved)
         };
-        let unserved = brought_up.await.inspect_err(|it| after_failure(it, &dir, &file, output))?;
+        let unserved = brought_up.await.inspect_err(|it| after_failure(it, dir, &file, output))?;
         let file = dir.read()?;
-        for_applications(&dir, output);
-        show(&dir, &file, begun, output);
+        for_applications(dir, output);
+        show(dir, &file, begun, output);
         if self.detach {
-            return all_served(&unserved);
+            return all_served(&unserved).map(|()| run);
         }
         for channel in &unserved {
             output.note(&format!(
@@ -94,7 +133,7 @@ impl Up {
                 channel.failure.cause()
             ));
         }
-        stay(&dir, &file, output).await
+        Ok(run)
     }
 
     /// A host starts its own nodes, and says who else is missing: they will find each other.
@@ -127,10 +166,7 @@ impl Up {
         if let Some(lack) = host::lack_of_orderers(&session).await {
             output.note(&format!("waiting: {lack}"));
         }
-        if !self.detach {
-            return stay(dir, file, output).await;
-        }
-        if is_restored {
+        if self.detach && is_restored {
             await_vault(dir, file, timeout.saturating_sub(begun.elapsed()), output).await;
         }
         Ok(())
@@ -185,14 +221,34 @@ impl Up {
                     "omit --topology or --demo to start it, or choose another directory with --dir",
                 ));
             }
-            return dir.read();
+        } else {
+            let file = bringup::init(dir, &topology, &text, output)?;
+            output.note(&format!("{} is a new network in {}", file.name, dir.root().display()));
         }
-        let file = bringup::init(dir, &topology, &text, output)?;
+        let file = dir.read()?;
         if self.demo {
             Home::add((dir, &file), DEMO_PORTAL, &file.channel(None)?.name, None)?;
         }
-        output.note(&format!("{} is a new network in {}", file.name, dir.root().display()));
         Ok(file)
+    }
+}
+
+// === impl Run ===
+
+impl Run {
+    fn begin(dir: &NetworkDir) -> Outcome<Self> {
+        let path = dir.root().join(RUNNING_MARKER);
+        let existed = path.exists();
+        let marker = File::create(&path).map_err(|error| Failure::file(&path, &error))?;
+        // Otherwise another `network up` runs in the foreground, and the marker is its own.
+        if marker.try_lock().is_ok() {
+            return Ok(Self { marker: Some((path, marker)), is_resumed: existed });
+        }
+        Ok(Self::default())
+    }
+
+    fn finish(self) -> Outcome<()> {
+        self.marker.map_or(Ok(()), |(path, _lock)| remove_if_present(&path))
     }
 }
 
@@ -231,15 +287,12 @@ fn for_applications(dir: &NetworkDir, output: Output) {
     }
 }
 
-async fn stay(dir: &NetworkDir, file: &NetworkFile, output: Output) -> Outcome<()> {
-    output.note("Ctrl-C stops the network; its data stays.");
-    wait_for_interrupt().await?;
-    let step = output.step("stop");
-    portals::stop(dir)?;
-    crate::consortium::sources::stop_all(dir)?;
-    let stopped = bringup::stop(file)?;
-    step.done(&format!("{stopped} nodes"));
-    Ok(())
+/// A node that was still starting when this command began may have ended since.
+fn all_running(file: &NetworkFile) -> Outcome<()> {
+    let Some(node) = bringup::waiting(file).into_iter().next() else { return Ok(()) };
+    Err(Failure::new(Code::NodeStopped, "the node has stopped")
+        .at(&node.name)
+        .hint(format!("its log is {}", node.log_file.display())))
 }
 
 /// A channel that is not served ends the command with an error; its nodes run, for the sake of the others.

@@ -9,7 +9,7 @@ use serde_json::json;
 
 use crate::bringup::init_demo;
 use crate::cli::demo::{bring_up, interrupted, is_demo_network, program, shell_word};
-use crate::cli::interrupt::wait_for_interrupt;
+use crate::cli::interrupt::wait_for_interrupt_or_hangup;
 use crate::cli::run_silently;
 use crate::cli::target::Folder;
 use crate::codes::Code;
@@ -37,7 +37,7 @@ impl Demo {
         let started = tokio::select! {
             // The nodes are detached, so the signals must be caught before the first of them starts.
             biased;
-            interrupt = wait_for_interrupt() => interrupt.and_then(|()| Err(interrupted())),
+            interrupt = wait_for_interrupt_or_hangup() => interrupt.and_then(|()| Err(interrupted())),
             home = Box::pin(self.start(&dir, output)) => home,
         };
         let home = started.inspect_err(|_| {
