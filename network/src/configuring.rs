@@ -17,6 +17,7 @@ mod explain;
 mod files;
 mod follow;
 mod join;
+pub(crate) mod joined;
 mod kept;
 pub(crate) mod msps;
 pub mod organisation;

@@ -4,9 +4,11 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use clap::ArgMatches;
+use futures::FutureExt;
 
 use super::in_runtime;
 use crate::codes::Code;
+use crate::configuring::joined;
 use crate::error::{Failure, Outcome};
 use crate::founding::{self, Member};
 use crate::output::{Output, table};
@@ -34,6 +36,15 @@ impl Host {
     fn open(&self) -> Option<Session> {
         Session::open(&self.0).ok().filter(|session| session.file().is_host())
     }
+
+    /// A whole network learns the channels that other tools have joined its peers to. A host joins by `network join`.
+    fn record_joined_channels(&self) -> Outcome<()> {
+        let session = Session::open(&self.0).ok().filter(|session| !session.file().is_host());
+        match session.filter(|session| !joined::unrecorded(session.file()).is_empty()) {
+            Some(session) => in_runtime(joined::record_all(&session).map(Ok)),
+            None => Ok(()),
+        }
+    }
 }
 
 /// Runs a command. Before it, a host learns who the members are; if it fails for want of orderers, it says who is missing.
@@ -42,7 +53,10 @@ pub(super) fn around(
     output: Output,
     command: impl FnOnce() -> Outcome<()>,
 ) -> Outcome<()> {
-    let Some(session) = host.as_ref().and_then(Host::open) else { return command() };
+    let Some(session) = host.as_ref().and_then(Host::open) else {
+        host.as_ref().map_or(Ok(()), Host::record_joined_channels)?;
+        return command();
+    };
     in_runtime(async {
         configuring::follow(&session).await;
         crate::renewal::automatic::start_in_command(&session, output).await;

@@ -49,6 +49,30 @@ async fn told<R: Message + Default>(
 }
 
 #[tokio::test]
+async fn a_channel_that_other_tools_have_joined_is_known_to_our_commands() {
+    let network = running();
+    // The first block is made as `configtxgen` would, and this directory keeps no trace of the channel.
+    let network_file = Path::new(network.dir()).join("network.json");
+    let before = std::fs::read(&network_file).unwrap();
+    let created = network.run("channel create wards --member HospitalA --member HospitalB");
+    std::fs::write(&network_file, before).unwrap();
+    let genesis_file = created["channel"]["genesis_file"].as_str().unwrap();
+    let genesis = std::fs::read(genesis_file).unwrap();
+    std::fs::remove_file(genesis_file).unwrap();
+    let session = Session::open(Path::new(network.dir())).unwrap();
+    let outsider = Tool::new(&session, session.file().admin("Outside").unwrap());
+    let outside = session.file().node("outside").unwrap();
+    assert_eq!(outsider.ask(outside, "", "cscc", &[b"JoinChain", &genesis]).await.status, 200);
+
+    network.run("block list -C wards");
+    let session = Session::open(Path::new(network.dir())).unwrap();
+    let entry = session.file().channel(Some("wards")).unwrap();
+    assert_eq!(entry.organisations, ["HospitalA", "HospitalB"]);
+    assert_eq!(serde_json::json!(entry.orderers), created["channel"]["orderers"]);
+    network.run("channel config get -C wards");
+}
+
+#[tokio::test]
 async fn peer_channel_join_list_getinfo_fetch_and_update() {
     let network = running();
     let session = Session::open(Path::new(network.dir())).unwrap();
