@@ -166,14 +166,13 @@ impl Function {
         if self.roles.is_empty() {
             return Ok(());
         }
-        match context.role()? {
-            Some(role) if self.roles.contains(&role) => Ok(()),
-            Some(role) => {
-                Err(codes::ROLE.because(format!("role {role} may not call {}", self.name)))
-            }
-            None => Err(codes::ROLE
-                .because(format!("the certificate states no role, {} needs one", self.name))),
-        }
+        let own = match context.role()? {
+            Some(role) if self.roles.contains(&role) => return Ok(()),
+            Some(role) => format!("the role {role}"),
+            None => "no role".to_owned(),
+        };
+        let needed = self.roles.join(" or ");
+        Err(codes::ROLE.because(format!("this needs the role {needed}, and the caller has {own}")))
     }
 
     fn check_transient(&self, context: &mut Context<'_>) -> Result<(), ContractError> {

@@ -21,6 +21,7 @@ mod home;
 mod host;
 mod identity;
 pub mod interrupt;
+mod irreversible;
 mod ledger;
 mod network;
 mod node;
@@ -29,10 +30,12 @@ mod org;
 mod peer;
 mod portal;
 mod private;
+mod program;
 mod project;
 mod snapshot;
 mod sync;
 mod tx;
+mod usage;
 mod vault;
 
 use std::process::ExitCode;
@@ -72,7 +75,7 @@ struct Arguments {
 enum Command {
     /// Start a network and run the end-to-end demo: records, consent, denied access, audit.
     Demo(demo::Demo),
-    /// Create, bootstrap, join, start, stop and inspect a network.
+    /// Create, bootstrap, join, start, stop, inspect and remove a network.
     #[command(subcommand)]
     Network(network::Network),
     /// Set up and change a production network from one file, and check a host.
@@ -182,24 +185,36 @@ enum Command {
     Cert(cert::Cert),
     /// Explain an error code or a monitoring alert, and what to do about it.
     Explain(explain::Explain),
+    /// Print a script that completes commands and options in your shell.
+    Completion(program::Completion),
+    /// Print the program's version and commit.
+    Version,
 }
 
 /// All commands and their options, for completions and manual pages.
 pub fn command() -> clap::Command {
-    help::grouped(Arguments::command().version(crate::version::text()))
+    let mut root = Arguments::command().version(crate::version::text());
+    help::examples::add_to(&mut root);
+    irreversible::add_option(&mut root);
+    help::with_first_page(root)
 }
 
 /// Reads the command line and runs the command.
 pub fn main() -> ExitCode {
-    if std::env::args_os().len() <= 1 {
-        // Nothing was asked for, so nothing went wrong.
-        let _ = command().print_help();
+    let line = crate::consortium::sources::command_line();
+    let words = Vec::from_iter(line.iter().skip(1).map(|word| word.to_str().unwrap_or_default()));
+    // Without arguments nothing was asked for, so nothing went wrong.
+    if let Some(mut page) =
+        help::with_topic(&words, command).or_else(|| words.is_empty().then(command))
+    {
+        let _ = page.print_help();
         return ExitCode::SUCCESS;
     }
-    // The tree of commands takes megabytes. Parsing consumes it, so that a node does not keep it.
-    let matches = command().try_get_matches_from(crate::consortium::sources::command_line());
+    let matches = usage::parse(command, &line);
     let host = matches.as_ref().ok().and_then(host::Host::of);
-    let permitted = matches.as_ref().map_or(Ok(()), crate::ownership::check);
+    let permitted = matches.as_ref().map_or(Ok(()), |matches| {
+        crate::ownership::check(matches).and_then(|()| irreversible::confirm(matches))
+    });
     let arguments = match matches.and_then(|matches| Arguments::from_arg_matches(&matches)) {
         Ok(arguments) => arguments,
         Err(error) => {
@@ -317,6 +332,8 @@ fn dispatch(command: Command, output: Output) -> Outcome<()> {
         Command::Node(command) => command.run(output),
         Command::Debug(command) => command.run(output),
         Command::Explain(command) => command.run(output),
+        Command::Completion(command) => command.run(output),
+        Command::Version => program::print_version(output),
         Command::Configtx(command) => command.run(),
         Command::Demo(command) => in_runtime(command.run(output)),
         Command::Network(command) => in_runtime(command.run(output)),

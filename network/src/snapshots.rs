@@ -255,12 +255,10 @@ fn show(folder: &Path, snapshot: Snapshot) -> Shown {
 }
 
 fn refused(node: &NodeEntry, status: &tonic::Status) -> Failure {
-    match status.code() {
-        tonic::Code::Unavailable => Failure::new(Code::GatewayUnreachable, status.message()),
-        tonic::Code::DeadlineExceeded => Failure::new(Code::Deadline, status.message()),
-        _ => Failure::new(Code::Snapshot, status.message()),
-    }
-    .at(format!("{} at {}", node.name, node.address))
+    // A refusal has always had the code of snapshots.
+    let code = crate::session::code_of(status).filter(|code| *code != Code::Refused);
+    Failure::new(code.unwrap_or(Code::Snapshot), status.message())
+        .at(format!("{} at {}", node.name, node.address))
 }
 
 fn already(node: &NodeEntry, channel: &str) -> Failure {

@@ -41,7 +41,7 @@ pub(super) struct Add {
     #[command(flatten)]
     folder: Folder,
     /// Name of the organisation.
-    #[arg(long)]
+    #[arg(long, alias = "organization")]
     organisation: String,
     /// Role (attribute carecord.role) that the CA may issue. Repeatable. Default: all roles.
     #[arg(long = "role", value_name = "ROLE")]
@@ -53,7 +53,7 @@ pub(super) struct Crl {
     #[command(flatten)]
     folder: Folder,
     /// Name of the organisation.
-    #[arg(long)]
+    #[arg(long, alias = "organization")]
     organisation: String,
     /// Fetch the CRL of the TLS CA instead.
     #[arg(long)]

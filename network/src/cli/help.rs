@@ -1,30 +1,66 @@
-//! The first help: commands in groups, which the argument parser knows nothing of.
+//! The program's help: a first page for newcomers, topics for the other commands, and examples.
+
+pub(super) mod examples;
 
 use std::fmt::Write;
 
 use clap::Command;
+use clap::builder::styling::Style;
 
-/// Every command that is shown, in the order in which a newcomer meets them.
-const GROUPS: [(&str, &[&str]); 5] = [
-    ("Start", &["demo", "consortium", "network", "portal"]),
+const HEADING: Style = Style::new().bold().underline();
+
+/// The first page. It must fit on a terminal of 24 lines and 80 columns, so it has its own, shorter descriptions.
+const FIRST_PAGE: [(&str, &[(&str, &str)]); 2] = [
     (
-        "Operate",
+        "Start",
         &[
-            "node", "channel", "org", "peer", "orderer", "ca", "identity", "cert", "ledger",
-            "vault", "snapshot", "backup", "private", "debug", "explain",
+            ("demo", "Run the end-to-end demo on a temporary network"),
+            ("portal", "Try the web portal with `portal demo`, or manage your own"),
+            ("network", "Start a demo network, and inspect, stop or remove a network"),
+            ("consortium", "Set up a production network from one file"),
         ],
     ),
-    ("Develop", &["project", "chaincode", "tx", "block", "configtx", "bench"]),
     (
-        "Health",
+        "Everyday",
         &[
+            ("identity", "Register and list users"),
+            ("record", "Store, list, open and erase encrypted health records"),
+            ("consent", "Grant and revoke access to a patient's records"),
+            ("audit", "See who has accessed a patient's records"),
+            ("explain", "Explain an error code or an alert"),
+        ],
+    ),
+];
+
+struct Topic {
+    /// The word after `carecord help`. No command has this name.
+    name: &'static str,
+    heading: &'static str,
+    /// For the first page. The topic that is on it already has none.
+    summary: &'static str,
+    commands: &'static [&'static str],
+}
+
+/// Every visible command is in one of these.
+const TOPICS: [Topic; 5] = [
+    Topic {
+        name: "start",
+        heading: "Start",
+        summary: "",
+        commands: &["demo", "portal", "network", "consortium", "explain", "completion", "version"],
+    },
+    Topic {
+        name: "health",
+        heading: "Health",
+        summary: "Emergencies, guardians, visits, claims, studies",
+        commands: &[
             "record",
             "consent",
+            "audit",
             "emergency",
             "guardian",
             "office",
             "key",
-            "audit",
             "visit",
             "money",
             "claim",
@@ -34,63 +70,132 @@ const GROUPS: [(&str, &[&str]); 5] = [
             "monitor",
             "storage",
         ],
-    ),
-    ("Hospitals' systems", &["sync", "fhir", "query"]),
+    },
+    Topic {
+        name: "systems",
+        heading: "Hospital systems",
+        summary: "EHR synchronisation, the FHIR API, cohort counts",
+        commands: &["sync", "fhir", "query"],
+    },
+    Topic {
+        name: "operate",
+        heading: "Operate",
+        summary: "Nodes, channels, members, certificates, backups",
+        commands: &[
+            "node", "channel", "org", "peer", "orderer", "ca", "identity", "cert", "ledger",
+            "vault", "snapshot", "backup", "private", "debug",
+        ],
+    },
+    Topic {
+        name: "develop",
+        heading: "Develop",
+        summary: "Chaincode, transactions, blocks, benchmarks",
+        commands: &["project", "chaincode", "tx", "block", "configtx", "bench"],
+    },
 ];
 
-/// Gives `command` a help that lists its subcommands by group.
-pub(super) fn grouped(command: Command) -> Command {
-    let template = template(&command);
-    command.help_template(template)
-}
+const INTRODUCTION: &str = "{about-with-newline}\n{usage-heading} {usage}\n";
 
-fn template(command: &Command) -> String {
-    let mut text = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();
-    for (group, names) in GROUPS {
-        push(&mut text, format_args!("\n{group}:"));
-        for subcommand in names.iter().filter_map(|name| command.find_subcommand(name)) {
-            let about = subcommand.get_about().map(ToString::to_string).unwrap_or_default();
-            push(&mut text, format_args!("  {:<12}{about}", subcommand.get_name()));
-        }
+/// Gives the program its first page of help.
+pub(super) fn with_first_page(root: Command) -> Command {
+    let mut text = INTRODUCTION.to_owned();
+    for (heading, commands) in FIRST_PAGE {
+        section(&mut text, heading, commands.iter().copied());
     }
-    text + "\nOptions:\n{options}\n\nRun `carecord COMMAND --help` for details, or `carecord demo` to get started."
+    section(&mut text, "More", []);
+    for Topic { name, summary, .. } in TOPICS.iter().filter(|topic| !topic.summary.is_empty()) {
+        let _ = writeln!(text, "  {:<25}{summary}", format!("`carecord help {name}`"));
+    }
+    let _ = write!(text, "  {:<25}All commands, and the global options", "`carecord help --all`");
+    root.help_template(text)
 }
 
-fn push(text: &mut String, line: std::fmt::Arguments<'_>) {
-    writeln!(text, "{line}").expect("writing to a string does not fail");
+/// The program with the help that `words` ask for, if they name a topic or all topics.
+pub(super) fn with_topic(words: &[&str], root: impl FnOnce() -> Command) -> Option<Command> {
+    let is_help = |word: &str| ["help", "--help", "-h"].contains(&word);
+    let wanted = match *words {
+        [first, second] if is_help(first) => second,
+        [first, second] if is_help(second) => first,
+        ["--all"] => "--all",
+        _ => return None,
+    };
+    let is_all = ["--all", "all"].contains(&wanted);
+    let topics = Vec::from_iter(TOPICS.iter().filter(|topic| is_all || topic.name == wanted));
+    if topics.is_empty() {
+        return None;
+    }
+    let root = root();
+    let mut text = INTRODUCTION.to_owned();
+    for topic in topics {
+        let about = |name: &str| root.find_subcommand(name)?.get_about().map(ToString::to_string);
+        let abouts =
+            Vec::from_iter(topic.commands.iter().map(|name| about(name).unwrap_or_default()));
+        let rows = topic.commands.iter().copied().zip(abouts.iter().map(String::as_str));
+        section(&mut text, topic.heading, rows);
+    }
+    if is_all {
+        section(&mut text, "Options", []);
+        text += "{options}\n";
+    }
+    Some(root.help_template(text + "\nRun `carecord COMMAND --help` for details and examples."))
+}
+
+fn section<'a>(
+    text: &mut String,
+    heading: &str,
+    rows: impl IntoIterator<Item = (&'a str, &'a str)>,
+) {
+    let _ = writeln!(text, "\n{HEADING}{heading}:{HEADING:#}");
+    for (name, about) in rows {
+        let _ = writeln!(text, "  {name:<12}{about}");
+    }
+}
+
+/// Replaces the command at `path`, such as `record add`, and keeps its place among the others.
+pub(super) fn edit(root: &mut Command, path: &str, change: impl FnOnce(Command) -> Command) {
+    let found = path.split(' ').try_fold(root, |parent, name| parent.find_subcommand_mut(name));
+    debug_assert!(found.is_some(), "there is no command `{path}`");
+    if let Some(command) = found {
+        *command = change(std::mem::take(command));
+    }
 }
 
 #[cfg(test)]
 mod tests {
-    use clap::CommandFactory;
-
     use super::*;
-    use crate::cli::Arguments;
+    use crate::cli::command;
 
     #[test]
-    fn every_command_stands_in_one_group() {
-        let command = Arguments::command();
-        let shown: Vec<&str> = command
-            .get_subcommands()
-            .filter(|subcommand| !subcommand.is_hide_set())
-            .map(Command::get_name)
-            .collect();
-        let mut grouped: Vec<&str> = GROUPS.iter().flat_map(|(_, names)| *names).copied().collect();
-        for name in &shown {
-            assert!(grouped.contains(name), "{name} stands in no group");
-        }
-        grouped.sort_unstable();
-        grouped.dedup();
-        assert_eq!(grouped.len(), shown.len(), "a group names what is no command, or twice");
+    fn every_visible_command_is_in_one_topic() {
+        let root = command();
+        let visible = root.get_subcommands().filter(|subcommand| !subcommand.is_hide_set());
+        let mut visible = Vec::from_iter(visible.map(Command::get_name));
+        let mut listed = Vec::from_iter(TOPICS.iter().flat_map(|topic| topic.commands).copied());
+        visible.sort_unstable();
+        listed.sort_unstable();
+        assert_eq!(listed, visible);
+        assert!(TOPICS.iter().all(|topic| root.find_subcommand(topic.name).is_none()));
     }
 
     #[test]
-    fn the_help_lists_groups_and_options() {
-        let help = grouped(Arguments::command()).render_help().to_string();
-        for line in ["Start:", "Operate:", "Develop:", "Health:", "Options:", "Usage: carecord"] {
-            assert!(help.contains(line), "{line} is missing:\n{help}");
+    fn the_first_page_fits_on_a_small_terminal_and_names_real_commands() {
+        let page = command().render_long_help().to_string();
+        assert!(page.lines().count() < 24, "{page}");
+        assert!(page.lines().all(|line| line.len() <= 80), "{page}");
+        for (name, _) in FIRST_PAGE.iter().flat_map(|(_, commands)| *commands) {
+            assert!(command().find_subcommand(name).is_some(), "{name}");
         }
-        assert!(help.contains("  demo        Start a network"), "{help}");
-        assert!(help.contains("--output"), "{help}");
+    }
+
+    #[test]
+    fn a_topic_shows_its_own_commands_and_all_shows_the_options_too() {
+        let page = |words: &[&str]| Some(with_topic(words, command)?.render_help().to_string());
+        let health = page(&["help", "health"]).unwrap();
+        assert!(health.contains("\n  claim ") && !health.contains("\n  backup "), "{health}");
+        for words in [&["--all"][..], &["help", "--all"], &["--all", "--help"]] {
+            let all = page(words).unwrap();
+            assert!(all.contains("\n  backup ") && all.contains("--output"), "{all}");
+        }
+        assert_eq!(page(&["help", "record"]), None);
     }
 }

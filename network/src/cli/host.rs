@@ -17,7 +17,8 @@ use crate::state::{NetworkFile, UserEntry};
 use crate::{configuring, members};
 
 /// Commands that work on this machine's files and processes alone.
-const LOCAL: [&[&str]; 4] = [&["backup"], &["debug"], &["network", "down"], &["org", "new"]];
+const LOCAL: [&[&str]; 5] =
+    [&["backup"], &["debug"], &["network", "down"], &["network", "remove"], &["org", "new"]];
 
 /// The folder of a command that speaks to a network.
 pub(super) struct Host(PathBuf);

@@ -9,6 +9,7 @@ mod join;
 mod profile;
 mod prometheus;
 mod refresh;
+mod remove;
 mod sample;
 mod status;
 mod up;
@@ -32,6 +33,8 @@ pub(super) enum Network {
     Import(import::Import),
     /// Stop a network or some of its nodes. Their data is kept.
     Down(down::Down),
+    /// Stop a local network, and delete its directory with all keys and data.
+    Remove(remove::Remove),
     /// Show which nodes are running, their block heights, and whether their chains agree.
     Status(status::Status),
     /// Combine the founding members' descriptors (.card files) into a network file.
@@ -62,6 +65,7 @@ impl Network {
             Self::Sample(command) => command.run(output).await,
             Self::Import(command) => command.run(output),
             Self::Down(command) => command.run(output),
+            Self::Remove(command) => command.run(output),
             Self::Status(command) => command.run(output).await,
             Self::Draft(command) => command.run(output).await,
             Self::Refresh(command) => command.run(output).await,

@@ -14,8 +14,7 @@ fn without_arguments_the_help_is_printed_by_group() {
     assert_eq!(said.status.code(), Some(0));
     let help = String::from_utf8(said.stdout).unwrap();
     let at = |heading: &str| help.find(heading).expect(heading);
-    assert!(at("Start:") < at("Operate:") && at("Operate:") < at("Develop:"));
-    assert!(at("Develop:") < at("Health:") && at("Health:") < at("Options:"));
+    assert!(at("Start:") < at("Everyday:") && at("Everyday:") < at("More:"));
     assert_eq!(carecord(&["-h"]).stdout, help.as_bytes());
 }
 
@@ -162,16 +161,15 @@ fn a_copy_of_a_network_directory_is_refused_but_a_link_is_not() {
 }
 
 #[test]
-fn a_node_whose_starter_is_gone_writes_its_pid_file_before_anything_else() {
+fn a_node_that_has_replaced_its_process_writes_its_pid_file_before_anything_else() {
     let root = tempfile::tempdir().unwrap();
     let pid_file = root.path().join("pid");
     let mut node = std::process::Command::new(env!("CARGO_BIN_EXE_carecord"))
         .args(["node", "run", "peer", "--config", text(&root.path().join("missing.toml"))])
         .env("CARECORD_STARTED_PID_FILE", &pid_file)
-        .stdin(std::process::Stdio::piped())
+        .stdin(std::process::Stdio::null())
         .spawn()
         .unwrap();
-    // Waiting closes the pipe, as the death of `network up` does.
     node.wait().unwrap();
     assert_eq!(std::fs::read_to_string(pid_file).unwrap().trim(), node.id().to_string());
 }

@@ -2,12 +2,11 @@
 
 mod stores;
 
-use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use carecord_proto::testdata;
 
-use crate::support::{Running, carecord};
+use crate::support::Running;
 
 /// The released commits: 0.1.0 to 0.4.0.
 const RELEASES: [&str; 4] = ["543fc2c", "145e6ad", "6a5fa75", "afdb3a80"];
@@ -25,17 +24,25 @@ fn every_released_command_option_and_argument_is_there() {
     let lists = RELEASES.map(|release| data(&format!("interface/commands-{release}.txt")));
     let list: String =
         lists.iter().flatten().map(|list| std::fs::read_to_string(list).unwrap()).collect();
-    let mut helps = BTreeMap::new();
-    let mut is_offered = |line: &str| {
-        let (command, rest) =
+    // What only serves older releases is hidden from the help, so the parser itself is asked.
+    let mut root = carecord::cli::command();
+    root.build();
+    let is_offered = |line: &str| {
+        let (names, rest) =
             line.split_at(line.find("--").or_else(|| line.find('<')).unwrap_or(line.len()));
-        let help = helps.entry(command.trim().to_owned()).or_insert_with(|| {
-            let words: Vec<&str> = command.split_whitespace().chain(["--help"]).collect();
-            let help = String::from_utf8(carecord(&words).stdout).unwrap();
-            help.replace("[=", " ").replace('[', "<").replace(']', ">").replace("...", "")
-        });
-        help.lines()
-            .any(|it| rest.is_empty() || it.split_whitespace().take(2).any(|word| word == rest))
+        let found =
+            names.split_whitespace().try_fold(&root, |parent, name| parent.find_subcommand(name));
+        let is_named = |argument: &clap::Arg| match rest.strip_prefix("--") {
+            Some(option) => {
+                argument.get_long() == Some(option)
+                    || argument.get_all_aliases().is_some_and(|aliases| aliases.contains(&option))
+            }
+            None => {
+                let mut names = argument.get_value_names().into_iter().flatten();
+                argument.is_positional() && names.any(|name| format!("<{name}>") == rest)
+            }
+        };
+        found.is_some_and(|command| rest.is_empty() || command.get_arguments().any(is_named))
     };
     let missing: Vec<&str> = list.lines().filter(|line| !is_offered(line)).collect();
     assert!(missing.is_empty(), "{missing:?}");

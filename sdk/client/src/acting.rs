@@ -1,5 +1,6 @@
 //! A user's authenticated session on one channel, with retries. The commands and the claims client share it.
 
+pub mod choosing;
 mod circling;
 mod homes;
 
@@ -12,14 +13,12 @@ use futures::future::join_all;
 
 use crate::chain;
 use crate::codes::Code;
-use crate::error::{Failure, Missing, Outcome};
+use crate::error::{Failure, Outcome};
 use crate::output::Output;
 use crate::session::{Session, from_sdk, retry};
 use crate::state::UserEntry;
+pub(crate) use choosing::{Sought, meant};
 pub use circling::Found;
-
-/// Letters of an id by which a thing may be meant.
-const BEGINNING_MIN: usize = 4;
 
 /// A person, or an administrator, at work.
 #[derive(Clone)]
@@ -69,42 +68,15 @@ impl Acting {
         Ok(done)
     }
 
+    /// Says why a list is empty, if it is.
+    pub(crate) fn note_if_empty<T>(&self, list: &[T], why: &str) {
+        if list.is_empty() {
+            self.note(why);
+        }
+    }
+
     /// Says something beside the result.
     pub(crate) fn note(&self, text: &str) {
         self.output.note(text);
-    }
-}
-
-/// The one of `all` that is meant: by the beginning of its id, or because there is no other.
-pub(crate) fn meant<T>(
-    what: &str,
-    all: impl IntoIterator<Item = T>,
-    id: impl Fn(&T) -> String,
-    given: Option<&str>,
-) -> Outcome<T> {
-    let fits = |thing: &T| {
-        given.is_none_or(|given| given.len() >= BEGINNING_MIN && id(thing).starts_with(given))
-    };
-    let mut found: Vec<T> = all.into_iter().filter(fits).collect();
-    match (found.pop(), found.is_empty()) {
-        (Some(only), true) => Ok(only),
-        (None, _) => {
-            let why = match given {
-                Some(given) => {
-                    format!("no {what} with the id '{given}' is in a state that allows this step")
-                }
-                None => format!("no {what} is in a state that allows this step"),
-            };
-            let hint = "the `list` command of this group shows yours with their states. Another step may have to come first";
-            Err(Failure::missing(Missing::Candidate, why).hint(hint))
-        }
-        (Some(last), false) => {
-            let ids: Vec<String> = found.iter().chain([&last]).map(&id).collect();
-            Err(Failure::new(
-                Code::Argument,
-                format!("more than one {what} matches, so an id is needed"),
-            )
-            .hint(format!("give one of these ids: {}", ids.join(", "))))
-        }
     }
 }

@@ -31,6 +31,9 @@ pub mod session;
 pub mod state;
 pub mod wallet;
 
+#[doc(hidden)]
+pub use acting::choosing;
+
 #[cfg(doctest)]
 #[doc = include_str!("../README.md")]
 struct Readme;

@@ -1,5 +1,6 @@
 //! How results are shown: tables for people, JSON for programs, progress on standard error.
 
+mod colour;
 #[cfg(feature = "cli")]
 mod terminal;
 mod tx_ids;
@@ -9,6 +10,7 @@ use std::io::Write;
 use serde::Serialize;
 
 use crate::error::{Failure, Outcome};
+use colour::painted;
 #[cfg(feature = "cli")]
 pub use terminal::{Step, table};
 
@@ -98,7 +100,7 @@ impl Output {
 
     /// Prints a consequence that the user must not miss, even in quiet mode.
     pub fn warning(self, text: &str) {
-        Self { quiet: false, ..self }.note(text);
+        Self { quiet: false, ..self }.note(&painted(colour::WARNING, text));
     }
 
     /// Prints a failure.
@@ -106,8 +108,11 @@ impl Output {
         let text = match self.format {
             Format::Json => failure.to_json().to_string(),
             Format::Table => {
-                let lines =
-                    [Some(failure.to_string()), failure.details_line(), failure.effect_line()];
+                let said = failure.to_string();
+                let said = said.replacen("error", &painted(colour::BAD, "error"), 1);
+                let hint = format!("\n  {} ", painted(colour::ADVICE, "hint:"));
+                let said = said.replacen("\n  hint: ", &hint, 1);
+                let lines = [Some(said), failure.details_line(), failure.effect_line()];
                 Vec::from_iter(lines.into_iter().flatten()).join("\n")
             }
         };

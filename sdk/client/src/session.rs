@@ -30,7 +30,7 @@ use crate::error::{Failure, Outcome};
 use crate::state::{NetworkDir, NetworkFile, NodeEntry, UserEntry, read_credential};
 use renewed::RenewedSigner;
 
-pub use failure::from_sdk;
+pub use failure::{code_of, from_sdk};
 pub use fault::issuer;
 pub use retry::{is_passing, retry};
 
@@ -183,11 +183,6 @@ pub fn unusable(path: &Path, error: impl std::fmt::Display) -> Failure {
 /// A node that did not answer a call, or refused it as a whole.
 pub fn unreachable(node: &NodeEntry, status: &tonic::Status) -> Failure {
     let cause = format!("{} ({:?})", status.message(), status.code());
-    let code = match status.code() {
-        tonic::Code::Unavailable => Code::GatewayUnreachable,
-        tonic::Code::DeadlineExceeded => Code::Deadline,
-        tonic::Code::PermissionDenied | tonic::Code::Unauthenticated => Code::Refused,
-        _ => Code::Deliver,
-    };
+    let code = code_of(status).unwrap_or(Code::Deliver);
     Failure::new(code, cause).at(format!("{} at {}", node.name, node.address))
 }

@@ -6,9 +6,8 @@ mod census;
 mod journal;
 mod pools;
 
-use carecord_client::codes::Code;
 use carecord_client::commands::target::Caller;
-use carecord_client::error::{Failure, Missing, Outcome};
+use carecord_client::error::Outcome;
 use carecord_client::output::Output;
 use clap::{Args, Subcommand};
 
@@ -76,26 +75,4 @@ fn epsilon(thousandths: u32) -> String {
         .trim_end_matches('0')
         .trim_end_matches('.')
         .to_owned()
-}
-
-/// The one thing that is meant: by the beginning of its id, or because there is no other.
-fn meant<T>(
-    what: &str,
-    mut all: Vec<T>,
-    id: impl Fn(&T) -> String,
-    given: Option<&str>,
-) -> Outcome<T> {
-    all.retain(|it| given.is_none_or(|given| id(it).starts_with(given)));
-    match all.len() {
-        0 => Err(Failure::missing(Missing::Candidate, format!("there is no such {what}"))),
-        1 => Ok(all.remove(0)),
-        _ => Err(Failure::new(
-            Code::Argument,
-            format!("more than one {what} matches, so an id is needed"),
-        )
-        .hint(format!(
-            "give one of these ids: {}",
-            Vec::from_iter(all.iter().take(10).map(id)).join(", ")
-        ))),
-    }
 }

@@ -86,6 +86,7 @@ fn unknown(root: &Command, arguments: &[String]) -> Option<String> {
             .get_arguments()
             .filter_map(clap::Arg::get_long_and_visible_aliases)
             .any(|it| it.contains(&option))
+            || name == "carecord help" && option == "all"
     };
     let missing = options.find(|option| !option.is_empty() && !exists(option))?;
     Some(format!("`{name}` has no option --{missing}"))

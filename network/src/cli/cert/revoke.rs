@@ -35,7 +35,7 @@ pub(in crate::cli) struct Revoke {
     #[arg(long, value_name = "FILE", requires = "org", conflicts_with = "user")]
     crl: Option<PathBuf>,
     /// Organisation whose CA issued the CRL.
-    #[arg(long, value_name = "ORGANISATION")]
+    #[arg(long, aliases = ["organisation", "organization"], value_name = "ORGANISATION")]
     org: Option<String>,
     /// Channel to update. Default: every channel of the organisation.
     #[arg(short = 'C', long)]

@@ -53,7 +53,7 @@ pub(in crate::cli) struct Target {
     #[command(flatten)]
     folder: Folder,
     /// Organisation whose roots are meant. Default: the directory's only organisation.
-    #[arg(long, value_name = "ORGANISATION")]
+    #[arg(long, aliases = ["organisation", "organization"], value_name = "ORGANISATION")]
     org: Option<String>,
 }
 

@@ -47,7 +47,7 @@ pub(in crate::cli) struct Approve {
     #[command(flatten)]
     defined: Defined,
     /// Organisation that approves. Default: all organisations in the network directory.
-    #[arg(long, value_name = "NAME")]
+    #[arg(long, alias = "organization", value_name = "NAME")]
     organisation: Option<String>,
     /// Id of the package to run. Default: the package in use, or else the built-in chaincode of this name.
     #[arg(long, value_name = "ID")]

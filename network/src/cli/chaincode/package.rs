@@ -44,7 +44,7 @@ pub(in crate::cli) struct Install {
     /// Package file, from `carecord chaincode package` or from Fabric's tools.
     package: PathBuf,
     /// Organisation on whose peers the package is installed. Default: all that have peers.
-    #[arg(long, value_name = "NAME")]
+    #[arg(long, alias = "organization", value_name = "NAME")]
     organisation: Option<String>,
 }
 

@@ -18,7 +18,7 @@ pub(in crate::cli) struct Uninstall {
     /// Id of the package, as `carecord chaincode list --installed` shows it.
     package_id: String,
     /// Organisation from whose peers the package is removed. Default: all that have peers.
-    #[arg(long, value_name = "NAME")]
+    #[arg(long, alias = "organization", value_name = "NAME")]
     organisation: Option<String>,
 }
 

@@ -35,7 +35,7 @@ pub(in crate::cli) struct Register {
     #[arg(long, conflicts_with_all = ["user", "ca", "url"])]
     enrolled: bool,
     /// Organisation of a new user. Default: this host's organisation.
-    #[arg(long)]
+    #[arg(long, alias = "organization")]
     organisation: Option<String>,
     /// Role of a new user.
     #[arg(long)]

@@ -61,7 +61,7 @@ pub(in crate::cli) struct Add {
     /// Name of the new orderer.
     name: String,
     /// Organisation that runs the new orderer. Default: the first ordering organisation.
-    #[arg(long)]
+    #[arg(long, alias = "organization")]
     organisation: Option<String>,
 }
 

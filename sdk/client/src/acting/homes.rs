@@ -6,7 +6,7 @@ use carecord_health::ids::Id;
 use carecord_sdk::Error;
 use carecord_sdk::health::Person;
 
-use crate::acting::Acting;
+use crate::acting::{Acting, Sought};
 use crate::error::Outcome;
 use crate::homes::across;
 
@@ -39,7 +39,7 @@ impl Acting {
     /// The entry of such a list that `given` selects. Only a full id selects from an incomplete list.
     pub(crate) async fn select<T>(
         &self,
-        (what, given): (&str, Option<&str>),
+        (sought, given): (Sought<'_>, Option<&str>),
         list: impl AsyncFn(&Person) -> Result<Vec<T>, Error>,
         id_if_candidate: impl Fn(&T) -> Option<Id>,
     ) -> Outcome<(Arc<Self>, T)> {
@@ -49,6 +49,6 @@ impl Acting {
         if all.iter().all(|(id, _)| Some(id.as_str()) != given) {
             complete?;
         }
-        super::meant(what, all, |(id, _)| id.to_string(), given).map(|(_, entry)| entry)
+        super::meant(sought, all, |(id, _)| id.to_string(), given).map(|(_, entry)| entry)
     }
 }

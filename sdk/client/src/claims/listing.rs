@@ -13,7 +13,7 @@ use serde::Serialize;
 use super::Client;
 use super::api::{ClaimEntry, ClaimQuery, ClaimQueue};
 use super::keys::MEMBERS_MAX;
-use crate::acting::{Acting, meant};
+use crate::acting::{Acting, Sought, meant};
 use crate::error::{Exit, Failure, Missing, Outcome};
 
 /// Most members whose records are opened to find a claim number without a plan file.
@@ -88,9 +88,9 @@ impl Client {
         // A number such as 1001 can also be the prefix of another claim's id, so numbers come first.
         let numbered = Box::pin(self.with_number(&all, name)).await?;
         if !numbered.is_empty() {
-            return meant("claim", numbered, id, None);
+            return meant(Sought::new("claim with this number", "claim list"), numbered, id, None);
         }
-        meant("claim", all, id, Some(name)).map_err(|failure| match failure.kind() {
+        meant(Sought::new("claim", "claim list"), all, id, Some(name)).map_err(|failure| match failure.kind() {
             Exit::NotFound => Failure::missing(Missing::Candidate, format!("no claim with the id or number {name:?} was found"))
                 .hint("`carecord claim list` shows the ids. Give --plan to search all of a plan's claims by number"),
             _ => failure,

@@ -14,7 +14,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-pub(crate) use crate::acting::{Acting, meant};
+pub(crate) use crate::acting::{Acting, Sought, meant};
 use crate::commands::reading::Reading;
 use crate::commands::target::Caller;
 use crate::error::{Failure, Outcome};
@@ -184,19 +184,6 @@ fn json(thing: &impl Serialize) -> Value {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    fn of<'a>(all: &[&'a str], given: Option<&str>) -> Outcome<&'a str> {
-        meant("visit", all.iter().copied(), |id| (*id).to_owned(), given)
-    }
-
-    #[test]
-    fn a_thing_is_meant_by_the_beginning_of_its_id_or_by_being_the_only_one() {
-        assert_eq!(of(&["abcd1"], None).unwrap(), "abcd1");
-        assert_eq!(of(&["abcd1", "abff2"], Some("abff")).unwrap(), "abff2");
-        assert_eq!(of(&["abcd1", "abcd2"], None).unwrap_err().code(), "CR-CLI-001");
-        assert_eq!(of(&["abcd1"], Some("ffff")).unwrap_err().code(), "CR-CLI-002");
-        assert_eq!(of(&[], None).unwrap_err().code(), "CR-CLI-002");
-    }
 
     #[test]
     fn words_of_a_vocabulary_are_read_and_others_are_refused_with_the_list() {

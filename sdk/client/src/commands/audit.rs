@@ -3,7 +3,7 @@
 mod mandate;
 mod proof;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -20,7 +20,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::clock::{moment, now_unix_s};
-use crate::commands::acting::{By, meant};
+use crate::commands::acting::{By, Sought, meant};
 use crate::commands::emergency::warn_of_pending;
 use crate::commands::target::Caller;
 use crate::error::{Exit, Failure, Missing, Outcome};
@@ -99,6 +99,9 @@ pub(super) struct Trail {
     /// Read only the entries of the last DAYS days.
     #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]
     days: Option<u32>,
+    /// Read only the entries about this record: its id, or a unique prefix of it.
+    #[arg(long, value_name = "ID")]
+    record: Option<String>,
 }
 
 // === impl Audit ===
@@ -146,6 +149,20 @@ impl Trail {
 
     /// With `warn`, a circle with a damaged ledger is skipped. An auditor gets everything or a failure.
     async fn read(&self, session: &Session, warn: Option<Output>) -> Outcome<Log> {
+        let mut log = self.read_all(session, warn).await?;
+        if let Some(given) = self.record.as_deref() {
+            // An erased record is in no list but this one.
+            let objects =
+                BTreeSet::from_iter(log.entries.iter().map(|(entry, _)| entry.object.clone()));
+            let sought = Sought::new("record in this audit log", "record list");
+            let record = Id::new(given)
+                .map_or_else(|| meant(sought, objects, ToString::to_string, Some(given)), Ok)?;
+            log.entries.retain(|(entry, _)| entry.object == record);
+        }
+        Ok(log)
+    }
+
+    async fn read_all(&self, session: &Session, warn: Option<Output>) -> Outcome<Log> {
         if let Some(ward) = &self.ward {
             return self.of_ward(session, &Wallet::id_of(session, ward)?).await;
         }
@@ -219,7 +236,12 @@ impl Trail {
         }
         let hold = mandates.into_iter().filter(|mandate| mandate.holds(now_unix_s()));
         let id = |mandate: &Mandate| mandate.id.to_string();
-        let mandate = meant("mandate", hold, id, self.mandate.as_deref());
+        let mandate = meant(
+            Sought::new("audit authorisation in force", "audit mandates"),
+            hold,
+            id,
+            self.mandate.as_deref(),
+        );
         let mandate = mandate.map_err(|failure| match failure.kind() {
             Exit::NotFound => self.no_mandate(),
             _ => failure,
@@ -302,6 +324,12 @@ async fn list(trail: &Trail, output: Output) -> Outcome<()> {
             table(heading, entries.iter().map(row))
         },
     );
+    if entries.is_empty() && !is_incomplete {
+        output.note(match trail.days.is_some() || trail.record.is_some() {
+            true => "no entry matches. Leave out --days and --record to see the whole log",
+            false => "the log is empty: nothing was stored, opened or shared yet",
+        });
+    }
     notice.iter().for_each(|notice| output.note(notice));
     complete
 }

@@ -108,8 +108,10 @@ enum Command {
     /// Pay a member's share of claims to the hospital in instalments.
     PaymentPlan(payment_plans::PaymentPlans),
     /// Link a member's identities, and write their accumulators for programs of version 0.2.0 (insurer).
+    #[command(hide = true)]
     Carry(By<accumulators::Carry>),
     /// Sign the accumulators that `claim carry` wrote. Only programs of version 0.2.0 need this (patient).
+    #[command(hide = true)]
     Sign(By<accumulators::Sign>),
 }
 

@@ -18,8 +18,7 @@ use crate::clock::moment;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::commands::Found;
-use crate::commands::acting::{Acting, By, Nothing, Thing, meant};
-use crate::commands::record::parse_id;
+use crate::commands::acting::{Acting, By, Nothing, Sought, Thing, meant};
 use crate::commands::target::Purposeful;
 use crate::error::{Exit, Failure, Outcome};
 use crate::output::{Output, table};
@@ -129,7 +128,7 @@ pub(super) struct What {
     /// Number of days until the grant expires.
     #[arg(long, default_value_t = 30, value_name = "DAYS")]
     days: u32,
-    /// Limit the grant to this record. Repeatable.
+    /// Limit the grant to this record: its id, or a unique prefix. Repeatable.
     #[arg(long = "record", value_name = "ID")]
     records: Vec<String>,
     /// Allow the grantee to refer you to one more practitioner.
@@ -164,7 +163,7 @@ async fn reader(me: &Acting, what: &What) -> Outcome<(Grantee, Role, MspId)> {
 async fn grant(me: &Acting, what: &What, found: Found) -> Outcome<()> {
     let (to, output) = (&what.to, me.output);
     let (grantee, role, msp) = reader(me, what).await?;
-    let new = what.granted(grantee, role)?;
+    let new = what.granted(grantee, role, whole_ids(me, &what.records).await?)?;
     check_records(me, &new).await?;
     // Records that are named lie on this channel; what is claimed lies with the claims.
     let there = match new.purposes == [Purpose::Payment]
@@ -199,6 +198,18 @@ async fn grant(me: &Acting, what: &What, found: Found) -> Outcome<()> {
     keyless.iter().for_each(|record| output.note(&left_out(record)));
     ending::note_if_lifted(me, &there, None, &grant).await;
     Ok(())
+}
+
+/// A prefix is looked up among the patient's records.
+async fn whole_ids(me: &Acting, given: &[String]) -> Outcome<Vec<Id>> {
+    let whole = Option::<Vec<Id>>::from_iter(given.iter().map(|text| Id::new(text.as_str())));
+    if let Some(whole) = whole {
+        return Ok(whole);
+    }
+    let own = me.ask(async |person| person.own_chart().await).await?;
+    let sought = Sought::new("record of yours", "record list");
+    let ids = || own.iter().map(|record| record.id.clone());
+    given.iter().map(|text| meant(sought, ids(), ToString::to_string, Some(text))).collect()
 }
 
 /// With a mistyped id, a grant would seem to succeed and share nothing.
@@ -268,8 +279,12 @@ async fn complete(me: &Acting, thing: Thing) -> Outcome<()> {
                 Grantee::Subject { .. } | Grantee::Role { role: Role::Insurer, .. }
             )
     });
-    let (me, grant) =
-        meant("grant", grants, |(_, grant)| grant.id.to_string(), thing.id.as_deref())?;
+    let (me, grant) = meant(
+        Sought::new("grant in force to a person or an insurer", "consent list"),
+        grants,
+        |(_, grant)| grant.id.to_string(),
+        thing.id.as_deref(),
+    )?;
     let keyless = me.ask(async |person| deliver_keys(person, &grant).await).await?;
     keyless.iter().for_each(|record| me.note(&left_out(record)));
     me.show("grant", &grant);
@@ -290,13 +305,12 @@ pub(super) fn left_out(record: &Id) -> String {
 // === impl What ===
 
 impl What {
-    fn granted(&self, grantee: Grantee, reader: Role) -> Outcome<NewGrant> {
+    fn granted(&self, grantee: Grantee, reader: Role, records: Vec<Id>) -> Outcome<NewGrant> {
         let days = self.days;
         if !(1..=DAYS_MAX).contains(&days) {
             let cause = format!("--days is {days}, but must be 1 to {DAYS_MAX}");
             return Err(Failure::new(Code::Argument, cause));
         }
-        let records = self.records.iter().map(|id| parse_id(id)).collect::<Outcome<Vec<_>>>()?;
         let only = |records| NewScope {
             records: Some(records),
             except_records: None,
@@ -323,6 +337,12 @@ async fn list(me: &Acting, _: Nothing) -> Outcome<()> {
     let (grants, is_incomplete) =
         me.joined_readable(async |person| person.my_grants().await).await?;
     show(&me.session, &grants, is_incomplete, me.output);
+    if !is_incomplete {
+        me.note_if_empty(
+            &grants,
+            "you have given no grants. `carecord consent grant --to USER` gives one",
+        );
+    }
     Ok(())
 }
 

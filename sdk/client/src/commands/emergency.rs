@@ -15,7 +15,7 @@ use serde_json::json;
 use crate::clock::moment;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
-use crate::commands::acting::{Acting, By, Nothing, Thing, spelt};
+use crate::commands::acting::{Acting, By, Nothing, Sought, Thing, spelt};
 use crate::error::{Failure, Outcome};
 use crate::homes::across;
 use crate::output::Output;
@@ -64,8 +64,8 @@ pub(super) struct Named {
 #[derive(Debug, Args)]
 pub(super) struct Declared {
     /// The patient: a user name or an id.
-    #[arg(long)]
-    of: String,
+    #[arg(long, alias = "of")]
+    patient: String,
     /// Reason for the access. The ledger stores only a salted hash of it.
     reason: String,
     /// Limit access to the emergency summary that the patient prepared.
@@ -137,7 +137,7 @@ async fn name(me: &Acting, step: Named) -> Outcome<()> {
 }
 
 async fn declare(me: &Acting, step: Declared) -> Outcome<()> {
-    let of = me.id_of(&step.of)?;
+    let of = me.id_of(&step.patient)?;
     if step.reason.trim().is_empty() {
         return Err(Failure::new(
             Code::Argument,
@@ -180,10 +180,20 @@ async fn open(me: &Acting, step: Opened) -> Outcome<()> {
         Some(id) => id,
         None => {
             let records = async |person: &Person| person.records_for_me(purpose).await;
-            me.select(("record", given), records, |it| is_meant(&it.owner).then(|| it.id.clone()))
-                .await?
-                .1
-                .id
+            me.select(
+                (
+                    Sought::new(
+                        "record that a running emergency opens to you",
+                        "record list --purpose ETREAT",
+                    ),
+                    given,
+                ),
+                records,
+                |it| is_meant(&it.owner).then(|| it.id.clone()),
+            )
+            .await?
+            .1
+            .id
         }
     };
     let opened = me.change(async |person| person.open_in_emergency(&record).await).await?;

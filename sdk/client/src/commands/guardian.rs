@@ -11,7 +11,7 @@ use sha2::{Digest, Sha256};
 
 use crate::clock::now_unix_s;
 use crate::codes::Code;
-use crate::commands::acting::{Acting, By, Nothing, meant, spelt};
+use crate::commands::acting::{Acting, By, Nothing, Sought, meant, spelt};
 use crate::commands::consent::{ending, left_out};
 use crate::commands::key::reclaim;
 use crate::commands::target::Purposeful;
@@ -190,7 +190,12 @@ async fn admit(me: &Acting, step: Admitted) -> Outcome<()> {
     let active: Vec<Id> = active.map(|guardian| guardian.id).collect();
     let grants = me.ask(async |person| person.my_grants().await).await?;
     let theirs = grants.into_iter().filter(|grant| active.contains(&grant.id));
-    let grant = meant("guardianship", theirs, |grant| grant.id.to_string(), None)?;
+    let grant = meant(
+        Sought::new("guardianship of this person in force", "consent list"),
+        theirs,
+        |grant| grant.id.to_string(),
+        None,
+    )?;
     let hand_on = async |it: &Person| it.hand_on_covered(&grant, Purpose::PatientRequest).await;
     let keyless = me.change(hand_on).await?;
     me.show("grant", &grant);

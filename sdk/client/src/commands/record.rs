@@ -21,11 +21,11 @@ use serde_json::{Value, json};
 
 use crate::clock::moment;
 use crate::codes::Code;
-use crate::commands::acting::{Acting, By, Thing, meant};
+use crate::commands::acting::{Acting, By, Sought, Thing, meant};
 use crate::commands::target::{Caller, Purposeful};
 use crate::error::{Failure, Outcome};
 use crate::output::{Output, table};
-use crate::session::from_sdk;
+use crate::session::{Session, from_sdk};
 use crate::wallet::Wallet;
 use places::Places;
 
@@ -47,7 +47,7 @@ enum Command {
         caller: Caller,
         #[command(flatten)]
         purpose: Purposeful,
-        /// Id of the record. Optional if you may open only one.
+        /// Id of the record, or a unique prefix of it. Optional if you may open only one.
         record: Option<String>,
         /// The record's patient. Needed only if patients on two channels have a record with this id.
         #[arg(long, requires = "record")]
@@ -63,7 +63,7 @@ enum Command {
         caller: Caller,
         #[command(flatten)]
         purpose: Purposeful,
-        /// Id of the record.
+        /// Id of the record, or a unique prefix of it.
         record: String,
         /// Title shown in lists. It is encrypted like the content.
         title: String,
@@ -74,7 +74,7 @@ enum Command {
     Erase {
         #[command(flatten)]
         caller: Caller,
-        /// Ids of the records. If the command is interrupted, run it again to resume.
+        /// Ids of the records, or unique prefixes. If the command is interrupted, run it again with the whole ids.
         #[arg(required = true)]
         record: Vec<String>,
         /// Erase up to 100 records in one transaction, which emits one `RecordsErased` event for all of them.
@@ -85,7 +85,7 @@ enum Command {
     Kept {
         #[command(flatten)]
         caller: Caller,
-        /// Id of the record.
+        /// Id of the record, or a unique prefix of it.
         record: String,
     },
     /// List the records that you may open. Reading their titles adds one entry to each patient's audit log.
@@ -106,7 +106,7 @@ enum Command {
     Retract {
         #[command(flatten)]
         caller: Caller,
-        /// Id of the record.
+        /// Id of the record, or a unique prefix of it.
         record: String,
     },
     /// Withdraw a record that was filed under the wrong patient, so that nobody can open it, not even that patient (its author
@@ -157,18 +157,7 @@ async fn open(
     let session = caller.open()?;
     let places = Places::for_reading(caller, &session, output).await?;
     let purpose = purpose.purpose(caller.role(&session)?)?;
-    let id = match record.and_then(Id::new) {
-        Some(whole) => whole,
-        None => {
-            meant(
-                "record",
-                places.openable(purpose).await?,
-                |record| record.id.to_string(),
-                record,
-            )?
-            .id
-        }
-    };
+    let id = places.id_of(record, purpose).await?;
     let person = &match patient {
         Some(name) => places.keeping_for(&Wallet::id_of(&session, name)?, &id, purpose).await?,
         None => places.keeping(&id).await?.clone(),
@@ -202,7 +191,10 @@ async fn erase(caller: &Caller, records: &[String], batch: bool, output: Output)
             Failure::new(Code::Argument, cause).hint("run `carecord record withdraw ID --erase`")
         );
     }
-    let mut ids = records.iter().map(|id| parse_id(id)).collect::<Outcome<Vec<_>>>()?;
+    let mut ids = Vec::new();
+    for record in records {
+        ids.push(whole_id(caller, &session, record).await?);
+    }
     let mut seen = BTreeSet::new();
     ids.retain(|it| seen.insert(it.clone()));
     let places = Places::for_erasing(caller, &session, &ids).await?;
@@ -255,16 +247,18 @@ fn told(Erased { tombstone, receipts, silent }: &Erased) -> (Value, String) {
 
 async fn retract(caller: &Caller, record: &str, output: Output) -> Outcome<()> {
     let session = caller.open()?;
-    let (places, id) = (Places::of(caller, &session).await?, parse_id(record)?);
+    let places = Places::of(caller, &session).await?;
+    let id = whole_id(caller, &session, record).await?;
     places.keeping(&id).await?.retract(&id).await.map_err(|error| from_sdk(&error))?;
-    let value = json!({"schema": "carecord.retraction/v1", "record": record});
-    output.result(&value, || format!("record {record} is retracted"));
+    let value = json!({"schema": "carecord.retraction/v1", "record": id});
+    output.result(&value, || format!("record {id} is retracted"));
     Ok(())
 }
 
 async fn kept(caller: &Caller, record: &str, output: Output) -> Outcome<()> {
     let session = caller.open()?;
-    let (places, id) = (Places::of(caller, &session).await?, parse_id(record)?);
+    let places = Places::of(caller, &session).await?;
+    let id = whole_id(caller, &session, record).await?;
     let kept = places.keeping(&id).await?.kept(&id).await.map_err(|error| from_sdk(&error))?;
     output.result(&json!({"schema": "carecord.kept/v1", "kept": kept}), || {
         let law = kept
@@ -289,20 +283,40 @@ fn hide(hidden: bool) -> impl AsyncFnOnce(&Acting, Thing) -> Outcome<()> {
             me.candidates(thing.id.as_deref(), async |person| person.my_records().await).await?;
         // One that is in that state already can be named again: what was interrupted after that is finished.
         let other = records.into_iter().filter(|(_, it)| it.hidden != hidden || thing.id.is_some());
-        let (me, record) =
-            meant("record", other, |(_, record)| record.id.to_string(), thing.id.as_deref())?;
+        let what = match (&thing.id, hidden) {
+            (Some(_), _) => "record of yours",
+            (None, true) => "visible record of yours",
+            (None, false) => "hidden record of yours",
+        };
+        let (me, record) = meant(
+            Sought::new(what, "record list"),
+            other,
+            |(_, record)| record.id.to_string(),
+            thing.id.as_deref(),
+        )?;
         let hide = async |person: &Person| match hidden {
             true => person.hide(&record).await,
             false => person.unhide(&record).await,
         };
         me.change(hide).await?;
+        let state = if hidden { "hidden" } else { "visible" };
         if record.hidden == hidden {
-            let state = if hidden { "hidden" } else { "visible" };
             me.note(&format!("record {} was already {state}", record.id));
         }
-        me.show("record", &Entry { hidden, ..record });
+        let text = format!("record {} is {state}", record.id);
+        let value = json!({"schema": "carecord.record/v1", "record": Entry { hidden, ..record }});
+        me.output.result(&value, || text);
         Ok(())
     }
+}
+
+/// The id of a record. A prefix of it is looked up among the records that the caller may open.
+async fn whole_id(caller: &Caller, session: &Session, given: &str) -> Outcome<Id> {
+    if let Some(whole) = Id::new(given) {
+        return Ok(whole);
+    }
+    let places = Places::of(caller, session).await?.without_delivery();
+    places.id_of(Some(given), Purposeful::usual(caller.role(session)?)).await
 }
 
 /// A record's or grant's id as it stands on the ledger.
@@ -310,7 +324,8 @@ pub(super) fn parse_id(text: &str) -> Outcome<Id> {
     Id::new(text).ok_or_else(|| {
         Failure::new(
             Code::Argument,
-            format!("{text:?} is not an id: 32 lower-case hexadecimal digits"),
+            format!("{text:?} is not a whole id: 32 lower-case hexadecimal digits"),
         )
+        .hint("this command cannot look a prefix up, so copy the whole id")
     })
 }

@@ -18,7 +18,7 @@ use clap::{Args, Subcommand};
 
 use crate::clock::now_unix_s;
 use crate::codes::Code;
-use crate::commands::acting::{Acting, By, Nothing, Thing, meant};
+use crate::commands::acting::{Acting, By, Nothing, Sought, Thing, meant};
 use crate::error::{Failure, Outcome};
 use crate::output::Output;
 use publishing::{Publish, publish};
@@ -269,7 +269,12 @@ async fn settle(me: &Acting, thing: Thing) -> Outcome<()> {
         let is_over = study.status == StudyStatus::Rejected || now >= study.until;
         study.researcher == *me.own_id() && unsettled && is_over
     });
-    let study = meant("study that is over", over, |it| it.id.to_string(), thing.id.as_deref())?;
+    let study = meant(
+        Sought::new("unsettled study of yours that is over", "study list"),
+        over,
+        |it| it.id.to_string(),
+        thing.id.as_deref(),
+    )?;
     me.show("study", &me.change(async |person| person.settle_study(&study.id).await).await?);
     Ok(())
 }
@@ -277,8 +282,10 @@ async fn settle(me: &Acting, thing: Thing) -> Outcome<()> {
 async fn which(me: &Acting, thing: &Thing, status: StudyStatus) -> Outcome<Entry> {
     let studies = me.ask(async |person| person.studies().await).await?;
     let (fit, others): (Vec<_>, _) = studies.into_iter().partition(|study| study.status == status);
+    let what = format!("study in the state {}", status.as_str());
+    let sought = Sought::new(&what, "study list");
     let find =
-        |among: Vec<Entry>| meant("study", among, |it| it.id.to_string(), thing.id.as_deref());
+        |among: Vec<Entry>| meant(sought, among, |it| it.id.to_string(), thing.id.as_deref());
     find(fit).map_err(|failure| match find(others).map(|it| it.status) {
         _ if failure.specific_code().is_none() => failure,
         Ok(StudyStatus::Proposed) => {
@@ -314,7 +321,13 @@ async fn described(
 async fn mine(me: &Acting, thing: &Thing, status: PartyStatus) -> Outcome<Party> {
     let parts = me.ask(async |person| person.my_studies().await).await?;
     let fit = parts.into_iter().filter(|part| part.status == status);
-    meant("study", fit, |part| part.study.to_string(), thing.id.as_deref())
+    let what = format!("study invitation in the state {}", status.as_str());
+    meant(
+        Sought::new(&what, "study offers"),
+        fit,
+        |part| part.study.to_string(),
+        thing.id.as_deref(),
+    )
 }
 
 fn read(path: &Path) -> Outcome<Vec<u8>> {

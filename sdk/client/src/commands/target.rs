@@ -148,6 +148,10 @@ impl Caller {
         session.prefer_current_peers(user, self.chain.channel(session)?).await?;
         let person = session.person(user, self.chain.channel(session)?)?;
         let known = person.contract().evaluate(WHO_AM_I, Vec::<String>::new()).await;
+        // Administrators have no registration. The command's own call then says which roles it is for.
+        if known.as_ref().is_err_and(|error| error.is_refused(carecord_chaincode::codes::ROLE.id)) {
+            return Ok(person);
+        }
         known.map_err(|error| {
             let failure = from_sdk(&error);
             if !failure.is(refusal::PERSON) || !failure.cause().contains("registered") {
@@ -290,14 +294,19 @@ impl Purposeful {
         }))
     }
 
+    /// The first purpose that a reader of this role can act for.
+    pub(super) fn usual(reader: Option<Role>) -> Purpose {
+        let usual = reader.and_then(|role| match role {
+            Role::Auditor => Some(Purpose::Operations),
+            _ => purposes_of(role).first().copied(),
+        });
+        usual.unwrap_or(Purpose::Treatment)
+    }
+
     /// The purpose that was named, or else the first one that a reader of this role can act for.
     pub fn purpose(&self, reader: Option<Role>) -> Outcome<Purpose> {
         let Some(word) = &self.purpose else {
-            let usual = reader.and_then(|role| match role {
-                Role::Auditor => Some(Purpose::Operations),
-                _ => purposes_of(role).first().copied(),
-            });
-            return Ok(usual.unwrap_or(Purpose::Treatment));
+            return Ok(Self::usual(reader));
         };
         Purpose::parse_word(word).ok_or_else(|| {
             let words: Vec<&str> = Purpose::ALL.iter().map(|purpose| purpose.as_str()).collect();

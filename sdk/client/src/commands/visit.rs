@@ -12,7 +12,7 @@ use carecord_sdk::Error;
 use carecord_sdk::health::Person;
 use clap::{Args, Subcommand};
 
-use crate::commands::acting::{Acting, By, Nothing, Thing, meant};
+use crate::commands::acting::{Acting, By, Nothing, Sought, Thing, meant};
 use crate::error::Outcome;
 use crate::output::Output;
 
@@ -136,11 +136,17 @@ async fn list(me: &Acting, _: Nothing) -> Outcome<()> {
     Ok(())
 }
 
+/// Such as "offered or accepted".
+fn either(states: &[MatchStatus]) -> String {
+    Vec::from_iter(states.iter().map(|state| state.as_str())).join(" or ")
+}
+
 /// The visit that is meant, among those in one of these states.
 async fn which(me: &Acting, given: Option<&str>, states: &[MatchStatus]) -> Outcome<Match> {
     let visits = visits(me).await?;
     let fit = visits.into_iter().filter(|visit| states.contains(&visit.status));
-    meant("visit", fit, |visit| visit.id.to_string(), given)
+    let what = format!("visit in the state {}", either(states));
+    meant(Sought::new(&what, "visit list"), fit, |visit| visit.id.to_string(), given)
 }
 
 /// The caller's visits, oldest first.

@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 use comfy_table::{ContentArrangement, Table, presets};
 use indicatif::{ProgressBar, ProgressStyle};
 
+use super::colour::{BAD, GOOD, painted};
 use super::{Output, line};
 
 const SPINNER_INTERVAL: Duration = Duration::from_millis(80);
@@ -58,7 +59,7 @@ impl Step {
         }
         if !self.quiet {
             let name = &self.name;
-            let verdict = if ok { "ok" } else { "!!" };
+            let verdict = if ok { painted(GOOD, "ok") } else { painted(BAD, "!!") };
             let text =
                 format!(" {verdict} {name:STEP_WIDTH$} {text:58} {:>6.1} s", took.as_secs_f64());
             line(&mut std::io::stderr().lock(), &text);

@@ -3,7 +3,7 @@
 use carecord_health::error::{ORG, PERSON};
 use carecord_proto::protos::TxValidationCode;
 use carecord_sdk::{Error, Refused};
-use tonic::Code as Grpc;
+use tonic::{Code as Grpc, Status};
 
 use crate::codes::{self, Code};
 use crate::error::{Exit, Failure};
@@ -17,6 +17,8 @@ const VAULT_STEP: &str = "vault: ";
 /// Codes of callers whose organisation or who themselves are not registered.
 const NOT_REGISTERED: [&str; 2] = [ORG.id, PERSON.id];
 const REGISTER: &str = "`carecord identity register NAME` registers a person and the organisation";
+
+const MAY_COMMIT: &str = "the transaction may still commit, so check before you repeat it. `carecord network status` shows the orderers";
 
 /// Causes of those codes that registering does not cure, and what does.
 const NO_LONGER_ADMITTED: [(&str, &str); 3] = [
@@ -32,15 +34,36 @@ const NO_LONGER_ADMITTED: [(&str, &str); 3] = [
     ("has removed", "`carecord org list` shows the members of the main channel"),
 ];
 
-/// Functions that chaincodes tell to call, and the commands that do so.
-const COMMANDS: [(&str, &str); 7] = [
-    ("identity:NameEmergency and ApproveEmergency", "`carecord emergency name`"),
+/// What contracts and vaults tell programs to do, and the same for those who type commands. A longer phrase comes before its parts.
+const COMMANDS: [(&str, &str); 16] = [
+    (
+        "use an identity whose carecord.role attribute the metadata lists for the function",
+        "act as a user with such a role: --as USER. `carecord identity list` shows the users and their roles",
+    ),
+    (
+        "call identity:NameEmergency and ApproveEmergency",
+        "run `carecord emergency name PRACTITIONER`",
+    ),
+    ("call identity:RegisterOrg", "run `carecord identity register`"),
+    ("call identity:EndGuardian", "run `carecord guardian end`"),
     ("identity:GetRecovery", "`carecord key recovery`"),
     ("identity:Wards", "`carecord guardian wards`"),
-    ("appointments:Qualify", "`carecord visit qualify`"),
+    ("call appointments:Qualify", "run `carecord visit qualify`"),
+    ("call appointments:ClaimBecause with a reason", "give a reason with --because"),
+    (
+        "call records:RequestWithdrawal, and have a second person call records:Withdraw",
+        "have a second person run `carecord record withdraw` too,",
+    ),
     ("records:Hide", "`carecord record hide`"),
     ("records:Kept", "`carecord record kept`"),
-    ("token:Init", "`carecord money init`"),
+    ("submit records:Open", "open the record"),
+    ("call token:Init", "run `carecord money init`"),
+    (
+        "ask for the balance, fold waiting credits with token:Compact,",
+        "check `carecord money balance`,",
+    ),
+    ("call governance:AttestGoal", "attest the goal"),
+    ("first submit moves:Interrupt on the main channel", "see `carecord home cancel-move`"),
 ];
 
 /// Turns an SDK error into a failure with code, exit code and hint.
@@ -73,16 +96,16 @@ fn described(error: &Error) -> Failure {
         Error::Gateway { step, status, details } => {
             let detail = details.first().map(|detail| detail.message.as_str());
             let text = detail.unwrap_or_else(|| status.message());
-            if let Some(failure) = of_component(step, status.code(), text) {
+            if let Some(failure) = of_component(step, status, text) {
                 return failure;
             }
             if details.len() > 1 {
                 let each = details.iter().map(|node| format!("{}: {}", node.address, node.message));
                 let all = each.collect::<Vec<_>>().join("; ");
-                return of_status(step, status.code(), &all);
+                return of_status(step, status, &all);
             }
             let place = details.first().map(|detail| detail.address.clone());
-            let failure = of_status(step, status.code(), text);
+            let failure = of_status(step, status, text);
             match place.filter(|place| !place.is_empty()) {
                 Some(place) => failure.at(place),
                 None => failure,
@@ -139,35 +162,53 @@ fn incomplete(error: &Error) -> Failure {
     )
 }
 
-fn of_status(step: &str, code: Grpc, text: &str) -> Failure {
+/// The code for a call that got no proper answer, or whose caller was refused. Every failed gRPC call is classified here.
+#[doc(hidden)]
+pub fn code_of(status: &Status) -> Option<Code> {
+    match status.code() {
+        Grpc::Unavailable => Some(Code::GatewayUnreachable),
+        // The client's own timeout arrives as a cancellation.
+        Grpc::DeadlineExceeded | Grpc::Cancelled => Some(Code::Deadline),
+        Grpc::PermissionDenied | Grpc::Unauthenticated => Some(Code::Refused),
+        // A status that a server has sent has no source. This one was made here, when the connection broke.
+        _ if std::error::Error::source(status).is_some() => Some(Code::GatewayUnreachable),
+        _ => None,
+    }
+}
+
+fn of_status(step: &str, status: &Status, text: &str) -> Failure {
     let cause = format!("{step}: {text}");
-    match code {
-        Grpc::Unimplemented if text.is_empty() => {
+    let is_sent = ["submit", "commit status"].contains(&step);
+    match code_of(status) {
+        Some(Code::GatewayUnreachable) if step == "submit" => {
+            Failure::new(Code::Submit, cause).hint(MAY_COMMIT)
+        }
+        Some(Code::Refused) => {
+            Failure::new(Code::Refused, cause).hint("choose another user with --as")
+        }
+        Some(code) if is_sent => Failure::new(code, cause).hint(MAY_COMMIT),
+        Some(code) => Failure::new(code, cause)
+            .hint("`carecord network status` shows which nodes are running"),
+        None if status.code() == Grpc::Unimplemented && text.is_empty() => {
             Failure::new(Code::Endorse, format!("{step}: the node serves no gateway"))
                 .hint("the address may be an orderer's. Only peers serve the gateway")
         }
-        Grpc::Unavailable if step == "submit" => Failure::new(Code::Submit, cause)
-            .hint("`carecord network status` shows the orderers. The transaction may still be ordered, so check before you repeat it"),
-        Grpc::Unavailable => Failure::new(Code::GatewayUnreachable, cause)
-            .hint("`carecord network status` shows which nodes are running"),
-        Grpc::DeadlineExceeded => Failure::new(Code::Deadline, cause),
-        Grpc::PermissionDenied | Grpc::Unauthenticated => {
-            Failure::new(Code::Refused, cause).hint("choose another user with --as")
+        // The orderers have taken the transaction, and this peer cannot tell what became of it.
+        None if step == "commit status" => {
+            Failure::new(Code::Commit, cause).exit(Exit::Unreachable).hint(MAY_COMMIT)
         }
-        Grpc::Aborted if step == "commit status" => Failure::new(Code::Commit, cause).hint(
-            "`carecord network status` shows what is wrong; the transaction may still commit",
-        ),
-        _ if step == "submit" => Failure::new(Code::Submit, cause).exit(Exit::Failed),
-        _ => Failure::new(Code::Endorse, cause),
+        // An orderer has refused it for good.
+        None if step == "submit" => Failure::new(Code::Submit, cause).exit(Exit::Failed),
+        None => Failure::new(Code::Endorse, cause),
     }
 }
 
 /// The refusal of a component that names a code of its own, `CR-VLT-031 no access; …`.
-fn of_component(step: &str, status: Grpc, text: &str) -> Option<Failure> {
+fn of_component(step: &str, status: &Status, text: &str) -> Option<Failure> {
     let (code, rest) = text.split_once(' ')?;
     codes::page(code)?;
     let exit = of_status(step, status, text).kind();
-    Some(Failure::foreign(code, exit, format!("{step}: {rest}")))
+    Some(Failure::foreign(code, exit, format!("{step}: {}", in_commands(rest))))
 }
 
 fn of_commit(code: TxValidationCode, block: u64, cause: Option<&str>) -> Failure {
@@ -185,8 +226,12 @@ fn of_refused(Refused { code, class, pointer, reason, hint, .. }: Refused<'_>) -
         return Failure::new(Code::Endorse, reason);
     }
     let at = pointer.map(|pointer| format!(" at {pointer}")).unwrap_or_default();
-    let failure = Failure::foreign(code, exit_of_class(class), format!("{class}{at}: {reason}"))
-        .pointing_at(pointer);
+    let failure = Failure::foreign(
+        code,
+        exit_of_class(class),
+        format!("{class}{at}: {}", in_commands(reason)),
+    )
+    .pointing_at(pointer);
     let cure = NO_LONGER_ADMITTED.iter().find(|(cause, _)| reason.contains(cause));
     let cure = cure.map_or(REGISTER, |(_, cure)| *cure);
     match if NOT_REGISTERED.contains(&code) { Some(cure) } else { hint } {
@@ -248,6 +293,27 @@ mod tests {
     }
 
     #[test]
+    fn no_hint_of_a_contract_names_a_function() {
+        for code in carecord_health::error::ALL.iter().chain(carecord_chaincode::codes::ALL) {
+            let hint = in_commands(code.hint);
+            let is_function = |pair: &[u8]| pair[0] == b':' && pair[1].is_ascii_uppercase();
+            assert!(!hint.as_bytes().windows(2).any(is_function), "{}: {hint}", code.id);
+        }
+    }
+
+    #[test]
+    fn a_transaction_that_may_still_commit_never_ends_as_a_plain_failure() {
+        let late = || Status::from_error(Box::new(tonic::TimeoutExpired(())));
+        let broken = || Status::from_error(Box::new(std::io::Error::other("broken pipe")));
+        for step in ["submit", "commit status"] {
+            assert_eq!(of_status(step, &late(), "x").kind(), Exit::Timeout, "{step}");
+            assert_eq!(of_status(step, &broken(), "x").kind(), Exit::Unreachable, "{step}");
+        }
+        assert_eq!(of_status("commit status", &Status::aborted(""), "x").kind(), Exit::Unreachable);
+        assert_eq!(of_status("submit", &Status::aborted(""), "x").kind(), Exit::Failed);
+    }
+
+    #[test]
     fn who_is_not_registered_is_told_the_command() {
         let text = "chaincode response 500, CR-CC-022 PERMISSION_DENIED: unknown (hint: ask)";
         let said = of_chaincode(text).to_string();
@@ -269,9 +335,9 @@ mod tests {
     #[test]
     fn a_vaults_refusal_keeps_its_code() {
         let text = "CR-VLT-031 no access; submit records:Open";
-        let failure = of_component("vault", Grpc::PermissionDenied, text).unwrap();
+        let failure = of_component("vault", &Status::permission_denied(""), text).unwrap();
         assert_eq!((failure.code(), failure.kind()), ("CR-VLT-031", Exit::Denied));
-        assert!(of_component("vault", Grpc::PermissionDenied, "access denied").is_none());
+        assert!(of_component("vault", &Status::permission_denied(""), "access denied").is_none());
     }
 
     #[test]
@@ -282,7 +348,7 @@ mod tests {
             (Grpc::PermissionDenied, Exit::Denied),
             (Grpc::Aborted, Exit::Failed),
         ] {
-            assert_eq!(of_status("endorse", code, "x").kind(), exit, "{code:?}");
+            assert_eq!(of_status("endorse", &Status::new(code, ""), "x").kind(), exit, "{code:?}");
         }
         assert_eq!(of_commit(TxValidationCode::MvccReadConflict, 3, None).kind(), Exit::Conflict);
         assert_eq!(of_commit(TxValidationCode::BadPayload, 3, None).kind(), Exit::Failed);

@@ -1,5 +1,6 @@
 //! The asker's side: a question, and its sums.
 
+use carecord_client::choosing::{Sought, meant};
 use carecord_client::codes::Code;
 use carecord_client::commands::target::Caller;
 use carecord_client::error::{Failure, Outcome};
@@ -12,7 +13,7 @@ use serde::Serialize;
 use serde_json::json;
 
 use super::pools::{At, settled};
-use super::{epsilon, meant, thousandths};
+use super::{epsilon, thousandths};
 use crate::ledger;
 
 #[derive(Debug, Args)]
@@ -74,7 +75,7 @@ pub(super) async fn ask(step: &Ask, output: Output) -> Outcome<()> {
 pub(super) async fn read(step: &Read, output: Output) -> Outcome<()> {
     let me = step.caller.person(&step.caller.open()?).await?;
     let id = meant(
-        "question",
+        Sought::new("query of yours", "query result"),
         ledger(|| me.my_questions()).await?,
         ToString::to_string,
         step.question.as_deref(),

@@ -16,8 +16,9 @@ use carecord_sdk::health::{Person, name_answerer, random_id};
 use clap::Args;
 use serde_json::json;
 
-use super::{epsilon, meant, thousandths};
+use super::{epsilon, thousandths};
 use crate::ledger;
+use carecord_client::choosing::{Sought, meant};
 
 #[derive(Debug, Args)]
 pub(super) struct Open {
@@ -59,7 +60,16 @@ impl At {
     /// A registrar has no registration, so none is asked for.
     pub(super) async fn open(&self) -> Outcome<(Session, Person, Pool)> {
         let (session, me, pools) = all(&self.caller).await?;
-        Ok((session, me, meant("pool", pools, |it| it.id.to_string(), self.pool.as_deref())?))
+        Ok((
+            session,
+            me,
+            meant(
+                Sought::new("cohort", "query cohorts"),
+                pools,
+                |it| it.id.to_string(),
+                self.pool.as_deref(),
+            )?,
+        ))
     }
 }
 

@@ -54,6 +54,13 @@ fn section(name: &str, command: &Command, common: &[[String; 2]]) -> String {
     let (shared, own): (Vec<&Arg>, Vec<&Arg>) =
         own_arguments(command).partition(|argument| common.contains(&row(argument)));
     text += &table(HEADING, own.into_iter().map(row));
+    let examples = command.get_after_help().map(ToString::to_string).unwrap_or_default();
+    if let Some((_, lines)) = examples.split_once('\n') {
+        let lines = String::from_iter(lines.lines().map(|line| format!("{}\n", &line[2..])));
+        text += &format!(
+            "<!-- not run: the test teaching:: runs the help's examples -->\n```sh\n{lines}```\n\n"
+        );
+    }
     if !shared.is_empty() {
         let names = shared.iter().filter_map(|it| it.get_long()).map(|long| format!("--{long}"));
         text += &format!("[Common options](#common-options): {}.\n\n", code_list(names));

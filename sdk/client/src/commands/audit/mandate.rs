@@ -32,7 +32,7 @@ pub(in crate::commands) struct Allow {
     #[arg(long)]
     to: String,
     /// Organisation whose audit log may be read (regulator).
-    #[arg(long, value_name = "NAME")]
+    #[arg(long, alias = "organization", value_name = "NAME")]
     organisation: Option<String>,
     /// Number of days for which it is valid.
     #[arg(long, default_value_t = 30, value_parser = clap::value_parser!(u32).range(1..=366))]

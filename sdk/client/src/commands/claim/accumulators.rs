@@ -61,7 +61,7 @@ pub(super) struct Adjust {
     #[arg(long, value_name = "AMOUNT", allow_negative_numbers = true)]
     out_of_pocket: i64,
     /// The amounts stand for that year's decisions of version 0.1.0 or 0.2.0 that cannot be rebuilt.
-    #[arg(long)]
+    #[arg(long, hide = true)]
     replaces_lost: bool,
 }
 

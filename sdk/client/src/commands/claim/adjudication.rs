@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::options::{NamedClaim, OptionalPlans, Plans};
 use super::report::{cell, document, in_words, print, print_batch};
 use crate::claims::{Batch, Client, Located};
-use crate::commands::acting::{Acting, meant};
+use crate::commands::acting::{Acting, Sought, meant};
 use crate::error::Outcome;
 use crate::output::table;
 
@@ -181,7 +181,7 @@ impl Clear {
         }
         let one = |given: Option<&str>| {
             let ids = flagged.iter().map(|it| it.claim().id.clone());
-            meant("flagged claim", ids, ToString::to_string, given)
+            meant(Sought::new("flagged claim", "claim list"), ids, ToString::to_string, given)
         };
         let mut ids = if self.id.is_empty() { vec![one(None)?] } else { Vec::new() };
         for name in &self.id {

@@ -15,7 +15,7 @@ use super::options::{OnePlan, OptionalPlans, day, today};
 use super::report::{cell, document, plain, print, print_batch};
 use super::tray::{Selection, Tray};
 use crate::claims::{Batch, Client, Limits, RequestFile};
-use crate::commands::acting::{Acting, meant};
+use crate::commands::acting::{Acting, Sought, meant};
 use crate::commands::fhir;
 use crate::error::Outcome;
 use crate::output::table;
@@ -213,7 +213,12 @@ pub(super) async fn withdraw(me: &Acting, step: Withdraw) -> Outcome<()> {
     let client = step.plans.connect(me)?;
     let all = client.authorisations(&me.id_of(&step.patient)?).await?;
     let ids = all.into_iter().map(|it| it.authorisation.id);
-    let id = meant("authorisation", ids, ToString::to_string, Some(&step.id))?;
+    let id = meant(
+        Sought::new("prior authorisation of this patient", "claim authorisations PATIENT"),
+        ids,
+        ToString::to_string,
+        Some(&step.id),
+    )?;
     let withdrawn = client.withdraw_authorisation(&id, step.from).await?;
     print(me, "authorisation", &withdrawn.authorisation, || {
         format!("authorisation {id} is withdrawn from {}", date(step.from.unwrap_or_else(today)))

@@ -19,7 +19,7 @@ use crate::output::Output;
 #[derive(Debug, Args)]
 struct Common {
     /// Adjudication cache of version 0.1.0 or 0.2.0. It is read only for the decisions of those versions.
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, value_name = "FILE", hide = true)]
     books: Option<PathBuf>,
     /// Extra endorser for a plan without a circle, if the policy needs more than insurer and hospital. Its peer sees
     /// the amounts, dates and blinded codes of the member's claims. Repeatable.

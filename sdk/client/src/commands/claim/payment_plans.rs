@@ -17,7 +17,7 @@ use clap::{Args, Subcommand};
 use super::options::{Plans, day};
 use crate::claims::payment_plans::Schedule;
 use crate::clock::now_unix_s;
-use crate::commands::acting::{Acting, By, Nothing, Thing, meant};
+use crate::commands::acting::{Acting, By, Nothing, Sought, Thing, meant};
 use crate::error::Outcome;
 use crate::output::Output;
 
@@ -164,7 +164,12 @@ async fn find(
     if id.is_none() && all.iter().any(|(_, plan)| preferred.contains(&plan.status)) {
         all.retain(|(_, plan)| preferred.contains(&plan.status));
     }
-    meant("payment plan", all, |(_, plan)| plan.terms.id.to_string(), id.as_deref())
+    meant(
+        Sought::new("payment plan", "claim payment-plan list"),
+        all,
+        |(_, plan)| plan.terms.id.to_string(),
+        id.as_deref(),
+    )
 }
 
 async fn submit(there: &Acting, call: Call<PaymentPlan>) -> Outcome<PaymentPlan> {

@@ -17,7 +17,7 @@ use super::report::{document, plain, print};
 use super::tray::{Selection, Tray};
 use crate::claims::{Client, FilingOptions, Located, RequestFile};
 use crate::codes::Code;
-use crate::commands::acting::{Acting, meant};
+use crate::commands::acting::{Acting, Sought, meant};
 use crate::commands::fhir;
 use crate::error::{Failure, Outcome};
 use crate::output::table;
@@ -41,7 +41,7 @@ pub(super) struct Submit {
     #[arg(long, value_name = "USER")]
     payee: Option<String>,
     /// Prior-authorisation request that version 0.1.0 or 0.2.0 wrote. Later ones are found automatically. Repeatable.
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, value_name = "FILE", hide = true)]
     authorised: Vec<PathBuf>,
 }
 
@@ -178,7 +178,12 @@ pub(super) async fn appeal(me: &Acting, step: Appeal) -> Outcome<()> {
 async fn only_decided(client: &Client) -> Outcome<Located> {
     let mut claims = client.list(&ClaimQuery::default()).await?;
     claims.retain(|it| matches!(it.entry.state, ClaimState::Adjudicated | ClaimState::Denied));
-    meant("claim", claims, |it| it.claim().id.to_string(), None)
+    meant(
+        Sought::new("adjudicated or denied claim", "claim list"),
+        claims,
+        |it| it.claim().id.to_string(),
+        None,
+    )
 }
 
 async fn appeal_corrected(

@@ -12,7 +12,7 @@ use super::payments::{Payment, payment, payments_table};
 use super::report::{cell, fields, in_words, money, plain, print};
 use crate::clock::moment;
 use crate::codes::Code;
-use crate::commands::acting::{Acting, meant};
+use crate::commands::acting::{Acting, Sought, meant};
 use crate::error::{Failure, Outcome};
 use crate::output::table;
 use crate::state::replace_secret;
@@ -36,7 +36,12 @@ pub(super) async fn show(me: &Acting, step: Remittances) -> Outcome<()> {
     let mut all = client.remittances().await?;
     all.sort_by_key(|it| it.remittance.at);
     if let Some(id) = &step.id {
-        all = vec![meant("remittance", all, |it| it.remittance.id.to_string(), Some(id))?];
+        all = vec![meant(
+            Sought::new("remittance", "claim remittance"),
+            all,
+            |it| it.remittance.id.to_string(),
+            Some(id),
+        )?];
     }
     let mut advices = Vec::new();
     for details in all.iter().filter(|_| step.id.is_some() || step.csv.is_some()) {

@@ -10,7 +10,7 @@ use clap::Args;
 
 use crate::clock::now_unix_s;
 use crate::commands::Found;
-use crate::commands::acting::{Acting, Nothing, Thing, meant};
+use crate::commands::acting::{Acting, Nothing, Sought, Thing, meant};
 use crate::commands::target::Purposeful;
 use crate::error::Outcome;
 use crate::homes::across;
@@ -28,8 +28,8 @@ const COLUMNS: [(&str, &str); 5] = [
 #[derive(Debug, Args)]
 pub(in crate::commands) struct Ask {
     /// The patient: a user name or an id.
-    #[arg(long)]
-    of: String,
+    #[arg(long, alias = "of")]
+    patient: String,
     #[command(flatten)]
     purpose: Purposeful,
     /// Number of days of access to request.
@@ -55,7 +55,7 @@ pub(super) async fn request(me: &Acting, step: Ask, found: Found) -> Outcome<()>
     let role = me.role_of(me.own_id()).await?;
     let new = NewRequest {
         id: random_id().map_err(|error| from_sdk(&error))?,
-        patient: me.id_of(&step.of)?,
+        patient: me.id_of(&step.patient)?,
         verbs: vec![Verb::Read],
         purposes: vec![step.purpose.granted_to(role)?],
         scope: None,
@@ -124,8 +124,12 @@ pub(super) async fn permissions(me: &Acting, _: Nothing) -> Outcome<()> {
 pub(super) async fn explain(me: &Acting, step: About) -> Outcome<()> {
     let records =
         me.candidates(step.record.id.as_deref(), async |person| person.my_records().await).await?;
-    let (me, record) =
-        meant("record", records, |(_, it)| it.id.to_string(), step.record.id.as_deref())?;
+    let (me, record) = meant(
+        Sought::new("record of yours", "record list"),
+        records,
+        |(_, it)| it.id.to_string(),
+        step.record.id.as_deref(),
+    )?;
     let reader = me.id_of(&step.by)?;
     let purpose = step.purpose.purpose(Some(me.role_of(&reader).await?))?;
     let told =
@@ -141,5 +145,10 @@ pub(super) async fn explain(me: &Acting, step: About) -> Outcome<()> {
 async fn asked(me: &Acting, thing: &Thing) -> Outcome<(Arc<Acting>, Grant)> {
     let requests =
         me.candidates(thing.id.as_deref(), async |person| person.consent_requests().await).await?;
-    meant("request", requests, |(_, request)| request.id.to_string(), thing.id.as_deref())
+    meant(
+        Sought::new("unanswered access request", "consent requests"),
+        requests,
+        |(_, request)| request.id.to_string(),
+        thing.id.as_deref(),
+    )
 }

@@ -18,7 +18,7 @@ use super::permits;
 use crate::circles::{Partial, known_here};
 use crate::clock::now_unix_s;
 use crate::codes::Code;
-use crate::commands::acting::{Acting, Thing, meant};
+use crate::commands::acting::{Acting, Sought, Thing, meant};
 use crate::error::{Failure, Missing, Outcome};
 
 const LIFTED: &str = "this person's access had been ended, and this grant lifts that. Grants to their organisation or group \
@@ -75,6 +75,17 @@ pub(in crate::commands) async fn revoke(
         },
         None => patient.revoke_one(what.grant.as_deref()).await,
     }
+}
+
+/// A person may hold several grants, and the right to write, so their name alone does not say what is to end.
+fn refuse_name(me: &Acting, given: Option<&str>) -> Outcome<()> {
+    let is_name = |name: &&str| {
+        Id::new(*name).is_none() && (me.id_of(name).is_ok() || me.msp_of(name).is_ok())
+    };
+    let Some(name) = given.filter(is_name) else { return Ok(()) };
+    Err(Failure::missing(Missing::Candidate, format!("{name} is a name, and not the id of a grant")).hint(format!(
+        "to end all their access, give `--from {name}` instead. To end one grant, give its id from `carecord consent list`"
+    )))
 }
 
 /// [`revoke`] through another member, which can revoke permits but cannot write a denial (decision 60).
@@ -172,13 +183,19 @@ pub(super) async fn keep(me: &Acting, thing: Thing) -> Outcome<()> {
     let mut grants =
         me.candidates(thing.id.as_deref(), async |person| person.my_grants().await).await?;
     grants.retain(|(_, grant)| permits(grant));
-    let (there, grant) = meant("grant", grants, |(_, it)| it.id.to_string(), thing.id.as_deref())?;
+    let (there, grant) = meant(
+        Sought::new("grant in force", "consent list"),
+        grants,
+        |(_, it)| it.id.to_string(),
+        thing.id.as_deref(),
+    )?;
     me.show("grant", &there.change(async |person| person.keep_grant(&grant.id).await).await?);
     Ok(())
 }
 
 impl Patient<'_> {
     async fn revoke_one(&self, given: Option<&str>) -> Outcome<()> {
+        refuse_name(self.me, given)?;
         let (found, now) = (self.grants_including(given).await?, now_unix_s());
         found.require_id(given)?;
         let Partial { items: grants, is_incomplete } = found;
@@ -195,7 +212,12 @@ impl Patient<'_> {
             None => permits(it) && it.grantee != own,
         };
         let candidates = grants.iter().filter(|(_, it)| may(it));
-        let (there, grant) = meant("grant", candidates, |(_, it)| it.id.to_string(), given)?;
+        let (there, grant) = meant(
+            Sought::new("grant in force", "consent list"),
+            candidates,
+            |(_, it)| it.id.to_string(),
+            given,
+        )?;
         if grant.revoked.is_none() && self.end_grant(there, grant).await?.is_none() {
             return self.waiting();
         }

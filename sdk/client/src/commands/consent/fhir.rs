@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 use super::{DAY_S, DAYS_MAX, grantee, left_out, show};
 use crate::clock::now_unix_s;
 use crate::codes::Code;
-use crate::commands::acting::{Acting, meant};
+use crate::commands::acting::{Acting, Sought, meant};
 use crate::commands::fhir::document;
 use crate::commands::key::seal_again;
 use crate::error::{Failure, Outcome};
@@ -105,7 +105,12 @@ pub(super) async fn export(me: &Acting, step: Export) -> Outcome<()> {
             let hold = grants.iter().filter(|it| it.revoked.is_none() && it.until > now_unix_s());
             bundle(hold.map(written).collect::<Outcome<_>>()?)
         }
-        id => written(&meant("grant", grants, |grant| grant.id.to_string(), id)?)?,
+        id => written(&meant(
+            Sought::new("grant of yours", "consent list"),
+            grants,
+            |grant| grant.id.to_string(),
+            id,
+        )?)?,
     };
     match &step.out {
         Some(path) => replace_secret(path, format!("{fhir:#}\n").as_bytes())?,
@@ -222,7 +227,12 @@ async fn known(me: &Acting, step: &Import) -> Outcome<Known> {
     }
     let own = me.ask(async |person| person.my_records().await).await?;
     for (reference, id) in &step.records {
-        let record = meant("record", &own, |record| record.id.to_string(), Some(id))?;
+        let record = meant(
+            Sought::new("record of yours", "record list"),
+            &own,
+            |record| record.id.to_string(),
+            Some(id),
+        )?;
         // What it refers to is not known here, so a rule about that is refused.
         let refers_to = vec![String::new()];
         records.insert(reference.clone(), KnownRecord { id: record.id.clone(), refers_to });

@@ -5,7 +5,7 @@ use carecord_health::vocabulary::Verb;
 use carecord_sdk::health::{Person, random_id};
 use clap::Args;
 
-use crate::commands::acting::{Acting, Nothing, Thing};
+use crate::commands::acting::{Acting, Nothing, Sought, Thing};
 use crate::error::{Exit, Outcome};
 use crate::session::from_sdk;
 
@@ -28,7 +28,16 @@ pub(super) async fn refer(me: &Acting, step: Passed) -> Outcome<()> {
         let to_me = matches!(&grant.grantee, Grantee::Subject { subject } if *subject == own);
         (to_me && grant.delegate.is_some() && grant.revoked.is_none()).then(|| grant.id.clone())
     };
-    let selected = me.select(("grant", step.grant.id.as_deref()), grants, mine).await;
+    let selected = me
+        .select(
+            (
+                Sought::new("grant that lets you refer the patient", "consent permissions"),
+                step.grant.id.as_deref(),
+            ),
+            grants,
+            mine,
+        )
+        .await;
     let (me, grant) = selected.map_err(|failure| match failure.kind() {
         Exit::NotFound => failure.hint(NEEDS_MAY_REFER),
         _ => failure,
@@ -63,7 +72,13 @@ pub(super) async fn referrals(me: &Acting, _: Nothing) -> Outcome<()> {
 pub(super) async fn accept(me: &Acting, thing: Thing) -> Outcome<()> {
     let offered =
         |it: &Referral| (it.status == ReferralStatus::Offered).then(|| it.grant.id.clone());
-    let (me, referral) = me.select(("referral", thing.id.as_deref()), received, offered).await?;
+    let (me, referral) = me
+        .select(
+            (Sought::new("unanswered referral", "consent referrals"), thing.id.as_deref()),
+            received,
+            offered,
+        )
+        .await?;
     let id = &referral.grant.id;
     me.show("grant", &me.change(async |person| person.accept_referral(id).await).await?);
     Ok(())

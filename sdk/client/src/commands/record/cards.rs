@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use carecord_health::ids::Id;
 use carecord_health::model::{Record, RecordStatus};
+use carecord_health::vocabulary::Role;
 use carecord_sdk::card::Card;
 use clap::Args;
 use serde_json::json;
 
-use super::parse_id;
 use super::places::Places;
 use crate::clock::moment;
 use crate::codes::Code;
@@ -47,8 +47,10 @@ pub(super) async fn title(
     output: Output,
 ) -> Outcome<()> {
     let session = caller.open()?;
-    let (places, id) = (Places::of(caller, &session).await?, parse_id(record)?);
-    let (person, purpose) = (places.keeping(&id).await?, purpose.purpose(caller.role(&session)?)?);
+    let places = Places::of(caller, &session).await?;
+    let purpose = purpose.purpose(caller.role(&session)?)?;
+    let id = places.id_of(Some(record), purpose).await?;
+    let person = places.keeping(&id).await?;
     let (all, complete) = places.openable_in_each(purpose).await?;
     let meant = Vec::from_iter(all.into_iter().flat_map(|it| it.1).filter(|it| it.id == id));
     if meant.is_empty() {
@@ -96,6 +98,15 @@ pub(super) async fn list(caller: &Caller, purpose: &Purposeful, output: Output) 
         "awaitingScreening": unscreened, "lost": lost, "incomplete": complete.is_err(),
     });
     output.result(&value, || listed(&records, &cards, &lost, &session.names()));
+    if records.is_empty() && complete.is_ok() {
+        output.note(&match caller.role(&session)? {
+            Some(Role::Patient) => "you have no records yet. `carecord record add FILE` stores one".to_owned(),
+            _ => format!(
+                "no patient lets you read a record for the purpose {}. `carecord consent request --patient PATIENT` asks one",
+                purpose.as_str()
+            ),
+        });
+    }
     for patient in &unscreened {
         let name = session.names().of(patient);
         output.note(&format!(

@@ -10,6 +10,7 @@ use carecord_sdk::Error;
 use carecord_sdk::health::{Person, calls};
 use tokio::sync::OnceCell;
 
+use crate::acting::{Sought, meant};
 use crate::codes::Code;
 use crate::commands::target::Caller;
 use crate::error::{Failure, Outcome};
@@ -70,6 +71,16 @@ impl Places {
     /// For a caller that goes on with [`Person::cards_of_list`], which delivers the keys.
     pub(super) fn without_delivery(self) -> Self {
         Self { delivers_keys: false, ..self }
+    }
+
+    /// The id that `given` is, or that of the one openable record which it selects.
+    pub(super) async fn id_of(&self, given: Option<&str>, purpose: Purpose) -> Outcome<Id> {
+        if let Some(whole) = given.and_then(Id::new) {
+            return Ok(whole);
+        }
+        let sought = Sought::new("record that you may open", "record list");
+        let ids = self.openable(purpose).await?.into_iter().map(|record| record.id);
+        meant(sought, ids, ToString::to_string, given)
     }
 
     /// The records that they may open: a patient's own, and those of others.

@@ -12,7 +12,7 @@ use serde_json::json;
 
 use super::quotas;
 use crate::codes::Code;
-use crate::commands::acting::{Acting, Nothing, meant, spelt};
+use crate::commands::acting::{Acting, Nothing, Sought, meant, spelt};
 use crate::error::{Failure, Outcome};
 
 #[derive(Debug, Args)]
@@ -40,8 +40,13 @@ pub(super) struct Remove {
 }
 
 pub(super) async fn place(me: &Acting, step: Place) -> Outcome<()> {
-    let record = meant("record", records(me).await?, |it| it.id.to_string(), Some(&step.record))
-        .map_err(|it| it.hint("`carecord record list` shows your records"))?;
+    let record = meant(
+        Sought::new("record of yours", "record list"),
+        records(me).await?,
+        |it| it.id.to_string(),
+        Some(&step.record),
+    )
+    .map_err(|it| it.hint("`carecord record list` shows your records"))?;
     let quota = quotas::running(me, step.quota.as_deref()).await?;
     let new = NewObject {
         copies: step.copies,
@@ -85,7 +90,12 @@ pub(super) async fn remove(me: &Acting, Remove { id }: Remove) -> Outcome<()> {
     let names = objects.iter().flat_map(|it| {
         record_of(it, &records).into_iter().chain([&it.placed.id]).map(|name| (name, &it.placed.id))
     });
-    let (_, object) = meant("placement", names, |(name, _)| name.to_string(), Some(&id))?;
+    let (_, object) = meant(
+        Sought::new("record with rented storage", "storage list"),
+        names,
+        |(name, _)| name.to_string(),
+        Some(&id),
+    )?;
     me.change(async |it| it.remove_object(object).await).await?;
     me.show("removed", &json!({"placement": object}));
     Ok(())

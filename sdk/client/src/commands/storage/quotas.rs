@@ -11,7 +11,7 @@ use clap::Args;
 use serde_json::{Value, json};
 
 use crate::clock::now_unix_s;
-use crate::commands::acting::{Acting, Nothing, Thing, meant, spelt};
+use crate::commands::acting::{Acting, Nothing, Sought, Thing, meant, spelt};
 use crate::commands::journal::Attempt;
 use crate::error::Outcome;
 use crate::session::from_sdk;
@@ -96,7 +96,13 @@ pub(super) async fn running(me: &Acting, id: Option<&str>) -> Outcome<Quota> {
 }
 
 fn choose(quotas: impl Iterator<Item = Quota>, id: Option<&str>) -> Outcome<Quota> {
-    meant("quota", quotas, |it| it.id.to_string(), id).map_err(|failure| {
+    meant(
+        Sought::new("suitable storage quota", "storage quotas"),
+        quotas,
+        |it| it.id.to_string(),
+        id,
+    )
+    .map_err(|failure| {
         failure.hint(
             "`carecord storage quotas` lists your quotas, and `carecord storage buy` buys one",
         )

@@ -9,7 +9,7 @@ use carecord_sdk::health::{Person, freeze_batch, qualify as vouch, random_id, ru
 use clap::Args;
 
 use crate::clock::now_unix_s;
-use crate::commands::acting::{Acting, Nothing, Thing, meant, spelt};
+use crate::commands::acting::{Acting, Nothing, Sought, Thing, meant, spelt};
 use crate::error::Outcome;
 use crate::session::from_sdk;
 
@@ -220,8 +220,12 @@ pub(super) async fn cancel(me: &Acting, thing: Thing) -> Outcome<()> {
     let requests = me.ask(async |person| person.my_requests().await).await?;
     let lasting = [RequestStatus::Open, RequestStatus::Matched];
     let lasting = requests.into_iter().filter(|request| lasting.contains(&request.status));
-    let Request { id, .. } =
-        meant("request", lasting, |it| it.id.to_string(), thing.id.as_deref())?;
+    let Request { id, .. } = meant(
+        Sought::new("open or matched visit request", "visit requests"),
+        lasting,
+        |it| it.id.to_string(),
+        thing.id.as_deref(),
+    )?;
     me.change(async |person| person.cancel_request(&id).await).await?;
     me.show("cancelled", &id);
     Ok(())
@@ -247,7 +251,12 @@ pub(super) async fn pick(me: &Acting, step: Pick) -> Outcome<()> {
         person.for_object("slot", step.slot.as_str()).await?.open_requests(specialty).await
     };
     let waiting = me.ask(in_its_pool).await?;
-    let request = meant("request", waiting, |it| it.id.to_string(), step.request.as_deref())?;
+    let request = meant(
+        Sought::new("request that waits for this specialty", "visit waiting SPECIALTY"),
+        waiting,
+        |it| it.id.to_string(),
+        step.request.as_deref(),
+    )?;
     let pick =
         async |person: &Person| person.pick_request(&request.id, &step.slot, step.because).await;
     let visit = me.change(pick).await?;

@@ -14,7 +14,7 @@ use super::{visits, which};
 use crate::clock::moment;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
-use crate::commands::acting::{Acting, Thing, meant, spelt};
+use crate::commands::acting::{Acting, Sought, Thing, meant, spelt};
 use crate::error::{Failure, Missing, Outcome};
 use crate::session::from_sdk;
 
@@ -198,7 +198,8 @@ async fn unpaid(
         let channel = open.iter().find(|channel| pays_for(channel, &visit))?;
         Some((visit, channel.clone()))
     });
-    meant("visit", unpaid, |(visit, _)| visit.id.to_string(), given)
+    let what = format!("unpaid visit in the state {}", super::either(states));
+    meant(Sought::new(&what, "visit list"), unpaid, |(visit, _)| visit.id.to_string(), given)
 }
 
 fn pays_for(channel: &Channel, visit: &Match) -> bool {

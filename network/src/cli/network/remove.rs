@@ -1,0 +1,38 @@
+//! `carecord network remove`.
+
+use clap::Args;
+use serde_json::json;
+
+use crate::bringup::{self, unfinished};
+use crate::cli::host;
+use crate::cli::target::Folder;
+use crate::error::Outcome;
+use crate::output::Output;
+use crate::state::NetworkDir;
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Remove {
+    #[command(flatten)]
+    folder: Folder,
+}
+
+impl Remove {
+    pub(super) fn run(self, output: Output) -> Outcome<()> {
+        let dir = NetworkDir::new(&self.folder.dir)?;
+        if !unfinished::is_unfinished(&dir) {
+            host::refused(
+                &dir.read()?,
+                "other members rely on this host. Leave with `carecord org leave` first, and then stop it and delete its directory yourself",
+            )?;
+        }
+        let stopped = bringup::stop_with_services(&dir)?;
+        unfinished::empty(&dir)?;
+        // A mount point or a link stays, and is empty.
+        let _ = std::fs::remove_dir(dir.root());
+        let value = json!({"schema": "carecord.remove/v1", "dir": dir.root(), "stopped": stopped});
+        output.result(&value, || {
+            format!("{stopped} nodes stopped, and {} removed", dir.root().display())
+        });
+        Ok(())
+    }
+}

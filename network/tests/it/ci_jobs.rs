@@ -1,0 +1,196 @@
+//! `network up` as CI jobs use it: cancelled at any moment, side by side, and with a workspace that is deleted.
+
+use std::fs::{self, File};
+use std::os::fd::OwnedFd;
+use std::os::unix::net::UnixStream;
+use std::path::Path;
+use std::process::{Command, Stdio};
+use std::time::{Duration, Instant};
+
+use carecord::process::Process;
+use rand::rngs::StdRng;
+use rand::{Rng, SeedableRng};
+use rustix::process::{Pid, Signal, kill_process};
+
+use crate::support::{Running, text};
+
+const PROGRAM: &str = env!("CARGO_BIN_EXE_carecord");
+const TIMEOUT: Duration = Duration::from_secs(60);
+const UP: &str = "network up --topology topology.toml";
+const INTERRUPTIONS: usize = 30;
+
+/// Plain HTTP for the health checks, so that one network's node can answer for another's.
+fn small_topology(ports: [u16; 2]) -> String {
+    format!(
+        r#"name = "small"
+operations_tls = false
+organisations = [
+  {{ name = "Ordering", msp_id = "OrderingMSP", domain = "ordering.example", role = "orderer" }},
+  {{ name = "North", msp_id = "NorthMSP", domain = "north.example", role = "peer" }},
+]
+nodes = [
+  {{ name = "orderer", organisation = "Ordering", operations_port = {} }},
+  {{ name = "north", organisation = "North", operations_port = {} }},
+]
+channels = [{{ name = "wards", organisations = ["North"], orderers = ["orderer"] }}]
+"#,
+        ports[0], ports[1]
+    )
+}
+
+fn small_network(ports: [u16; 2]) -> Running {
+    let network = Running::unmade();
+    network.write("topology.toml", &small_topology(ports));
+    network
+}
+
+fn two_ports() -> [u16; 2] {
+    [carecord_ports::free_address().port(), carecord_ports::free_address().port()]
+}
+
+fn command(network: &Running, line: &str) -> Command {
+    let mut command = network.program(PROGRAM);
+    command.args(line.split(' ')).stdout(Stdio::null()).stderr(Stdio::null());
+    command
+}
+
+/// The nodes and services of the network's directory, whether or not a pid file names them.
+fn processes(network: &Running) -> Vec<Process> {
+    let mut found = Vec::new();
+    for entry in fs::read_dir("/proc").unwrap().flatten() {
+        let line = fs::read_to_string(entry.path().join("cmdline")).unwrap_or_default();
+        if line.starts_with(PROGRAM) && line.contains(network.dir()) {
+            found.extend(
+                entry.file_name().to_str().and_then(|pid| Process::running(pid.parse().ok()?)),
+            );
+        }
+    }
+    found
+}
+
+fn assert_all_end(network: &Running) {
+    assert!(processes(network).iter().all(|process| process.wait_end(TIMEOUT)));
+}
+
+#[test]
+fn a_start_that_is_interrupted_at_any_moment_can_be_repeated_and_stopped() {
+    let seed = rand::random();
+    println!("seed {seed}");
+    let mut rng = StdRng::seed_from_u64(seed);
+    let topology = format!("ca = true\n{}", carecord::topology::DEMO_WITH_HOMES);
+    let fresh = || {
+        let network = Running::unmade();
+        network.write("topology.toml", &topology);
+        network
+    };
+    let begun = Instant::now();
+    fresh().run(&format!("{UP} --detach"));
+    let whole_start = begun.elapsed();
+    for round in 0..INTERRUPTIONS {
+        let network = fresh();
+        let signal = [Signal::TERM, Signal::HUP, Signal::KILL][round % 3];
+        let is_detached = round % 2 == 0;
+        let line = if is_detached { format!("{UP} --detach") } else { UP.to_owned() };
+        let mut first = command(&network, &line).spawn().unwrap();
+        // The first steps are the shortest, so early moments are drawn more often.
+        let moment = whole_start.mul_f64(rng.random::<f64>().powi(2));
+        println!("{line}: {signal:?} after {moment:?}");
+        std::thread::sleep(moment);
+        kill_process(Pid::from_child(&first), signal).unwrap();
+        let had_finished = first.wait().unwrap().success() && is_detached;
+        if !is_detached && signal != Signal::KILL {
+            assert_eq!(
+                processes(&network),
+                [],
+                "a start in the foreground takes its nodes with it"
+            );
+        }
+        if !had_finished {
+            network.run(&format!("{UP} --detach"));
+        }
+        let status = network.run("network status");
+        assert_eq!(status["nodes"].as_array().unwrap().len(), 7 + 5, "{status}");
+        assert_eq!(status["homes"].as_array().map(Vec::is_empty), Some(false), "{status}");
+        assert_eq!(network.run("home list")["homes"].as_array().unwrap().len(), 2);
+        network.run("network down");
+        assert_eq!(processes(&network), []);
+    }
+}
+
+#[test]
+fn a_node_whose_starter_dies_before_recording_it_opens_nothing() {
+    let network = small_network(two_ports());
+    network.run("network init --topology topology.toml");
+    let node = Path::new(network.dir()).join("nodes/north");
+    let (ours, theirs) = UnixStream::pair().unwrap();
+    let mut started =
+        command(&network, &format!("node run peer --config {}", text(&node.join("node.toml"))));
+    started.env("CARECORD_STARTED_PID_FILE", node.join("pid")).stdin(OwnedFd::from(theirs));
+    let mut child = started.spawn().unwrap();
+    drop(ours);
+    assert!(!child.wait().unwrap().success());
+    assert!(!node.join("pid").exists() && !node.join("data/ledgers").exists());
+}
+
+#[test]
+fn nodes_end_with_their_directory_and_the_next_job_gets_their_ports() {
+    let network = small_network(two_ports());
+    network.run(&format!("{UP} --detach"));
+    let old = processes(&network);
+    assert_eq!(old.len(), 2);
+    fs::remove_dir_all(network.dir()).unwrap();
+    network.run(&format!("{UP} --detach"));
+    assert!(old.iter().all(|process| !process.is_alive()));
+    network.run("network status");
+}
+
+#[test]
+fn nodes_do_not_keep_the_lock_of_the_job_that_started_them() {
+    let network = small_network(two_ports());
+    let mut job = network.program("flock");
+    job.args(["job.lock", PROGRAM]).args(UP.split(' ')).arg("--detach");
+    assert!(job.output().unwrap().status.success());
+    assert_eq!(processes(&network).len(), 2);
+    File::open(network.path("job.lock")).unwrap().try_lock().unwrap();
+}
+
+#[test]
+fn of_two_jobs_on_the_same_ports_each_has_all_its_nodes_or_names_the_address() {
+    for _ in 0..5 {
+        let ports = two_ports();
+        let jobs = [small_network(ports), small_network(ports)];
+        for job in &jobs {
+            job.run("network init --topology topology.toml");
+        }
+        let outcomes = std::thread::scope(|scope| {
+            let starts =
+                jobs.each_ref().map(|job| scope.spawn(|| job.attempt("network up --detach")));
+            starts.map(|start| start.join().unwrap())
+        });
+        for (job, outcome) in jobs.iter().zip(outcomes) {
+            match outcome {
+                Ok(_) => drop(job.run("network status")),
+                Err(said) => assert!(said.contains("CR-NET-010"), "{said}"),
+            }
+        }
+    }
+}
+
+#[test]
+fn remove_stops_and_deletes_a_network_and_nothing_else() {
+    let network = small_network(two_ports());
+    fs::create_dir(network.dir()).unwrap();
+    let other_file = Path::new(network.dir()).join("notes.txt");
+    fs::write(&other_file, "").unwrap();
+    assert!(network.attempt("network remove").unwrap_err().contains("CR-NET-018"));
+    fs::remove_file(other_file).unwrap();
+
+    network.run(&format!("{UP} --detach"));
+    fs::create_dir(network.path("backups")).unwrap();
+    network.write("backups/kept", &"");
+    std::os::unix::fs::symlink(network.path("backups"), Path::new(network.dir()).join("backups"))
+        .unwrap();
+    assert_eq!(network.run("network remove")["stopped"], 2);
+    assert_all_end(&network);
+    assert!(!Path::new(network.dir()).exists() && network.path("backups/kept").exists());
+}
