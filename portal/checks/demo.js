@@ -1,6 +1,7 @@
 // The check portal-demo.
 
-import { check } from "./stage.js";
+import { portalDemo } from "../../sdk/javascript/test/network.js";
+import { browser, check } from "./stage.js";
 import { demo } from "./stories/demo.js";
 
-await check(demo);
+await check(demo, browser, portalDemo);

@@ -51,10 +51,10 @@ const [WIDE, NARROW] = [
 ];
 
 /** `work` answers the figure, and notes in `stage.wrong` what is not as it should be. */
-export async function check(work, launch = browser) {
+export async function check(work, launch = browser, start = () => network("doctor-a", "doctor-b")) {
   mkdirSync(SHOTS, { recursive: true });
   const launched = await launch();
-  const stage = new Stage(await network("doctor-a", "doctor-b"), launched);
+  const stage = new Stage(await start(), launched);
   let figure = "broken off";
   try {
     figure = await work(stage);

@@ -1,7 +1,8 @@
 // Makes the screenshots of docs/start/portal-tour.md: `scripts/javascript.sh check portal tour`, with CARECORD_BIN set.
 
 import { fileURLToPath } from "node:url";
-import { check } from "./stage.js";
+import { portalDemo } from "../../sdk/javascript/test/network.js";
+import { browser, check } from "./stage.js";
 
 const IMAGES = fileURLToPath(new URL("../../docs/images", import.meta.url));
 const [WIDE, PHONE] = [
@@ -17,8 +18,9 @@ async function picture({ page }, name, size = WIDE) {
   await page.screenshot({ path: `${IMAGES}/portal-${name}.png` });
 }
 
-await check(async (stage) => {
-  await stage.net.run("portal", "demo");
+await check(tour, browser, portalDemo);
+
+async function tour(stage) {
   const patient = await stage.visitor("alice");
   await picture(patient, "phone", PHONE);
   await picture(patient, "overview");
@@ -44,4 +46,4 @@ await check(async (stage) => {
 
   await picture(await stage.visitor("Admin@HospitalA"), "operator");
   return `screenshots are in ${IMAGES}`;
-});
+}

@@ -24,9 +24,10 @@ use crate::folder::{Peer, View};
 use crate::members::{Member, State};
 use crate::refusal::{Answer, Refusal};
 use crate::signed::{Key, Signed};
-use crate::{Portal, files};
+use crate::visitor::Visitor;
+use crate::{Portal, demo, files};
 
-pub(crate) use directory::directory;
+pub(crate) use directory::{directory, display_names};
 
 #[derive(Deserialize)]
 pub(crate) struct Decide {
@@ -44,17 +45,29 @@ pub(crate) struct Enter {
 }
 
 /// For anybody.
-pub(crate) async fn network(Shared(portal): Shared<Arc<Portal>>) -> Answer<Json<Value>> {
+pub(crate) async fn network(
+    Shared(portal): Shared<Arc<Portal>>,
+    visitor: Visitor,
+) -> Answer<Json<Value>> {
     let view = portal.folder.view();
     let each = |said: fn(&Peer) -> &str| {
         BTreeMap::from_iter(view.peers.iter().map(|(org, it)| (org, said(it))))
     };
+    let mut titles = BTreeMap::new();
+    for (msp_id, peer) in view.peers.iter() {
+        titles.insert(
+            msp_id,
+            portal.display_names.get(&peer.organisation).unwrap_or(&peer.organisation),
+        );
+    }
     Ok(Json(json!({
         "channel": portal.config.channel,
         "organisation": view.msp_id,
         "address": portal.config.address(),
         "peers": each(|peer| &peer.address),
         "names": each(|peer| &peer.organisation),
+        "titles": titles,
+        "demo": demo::is_offered(&portal, &visitor),
         "roles": portal.organisation.roles(&view.session)?,
         "languages": files::languages(),
         "country": portal.sms().country(),

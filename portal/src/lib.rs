@@ -16,6 +16,7 @@ mod billing;
 mod codes;
 mod config;
 mod confirmations;
+mod demo;
 mod desk;
 mod devices;
 mod expiry;
@@ -42,6 +43,7 @@ pub mod standby;
 mod trust;
 mod visitor;
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -70,6 +72,11 @@ pub trait Organisation: Send + Sync + 'static {
     fn is_superseded(&self, _session: &Session, _certificate_pem: &str) -> bool {
         false
     }
+    /// Whether this is the built-in demo network with its synthetic patients. A visitor on the portal's own machine may then
+    /// sign in as any of its users, so this must never hold for another network.
+    fn is_demo(&self, _session: &Session) -> bool {
+        false
+    }
     /// Enters a patient on the ledger, unless they are.
     fn enter(&self, session: &Session, id: &Id, key: &KeyHash) -> Outcome<()>;
     /// How its nodes and certificates fare.
@@ -80,6 +87,8 @@ pub trait Organisation: Send + Sync + 'static {
 pub struct Portal {
     config: Config,
     billing: Option<billing::Billing>,
+    /// What `names.toml` said at the start. It is used for the names of organisations.
+    display_names: BTreeMap<String, String>,
     /// Its own folder.
     home: PathBuf,
     folder: folder::Folder,
@@ -115,6 +124,8 @@ impl Portal {
         let sms = codes::sms::Sms::open(home, &config, tables.sms)?;
         Ok(Self {
             billing: tables.billing,
+            // The staff directory reads the file again, and reports what is wrong with it.
+            display_names: desk::display_names(home).unwrap_or_default(),
             folder: folder::Folder::open(dir, &config)?,
             members: members::Members::open(home)?,
             codes: Mutex::new(codes::Codes::new(config.codes_a_day)),
@@ -168,6 +179,7 @@ impl Portal {
             .route("/api/signup", post(onboarding::sign_up))
             .route("/api/me", post(onboarding::me))
             .route("/api/handover", post(handover::take))
+            .route("/api/demo", post(demo::sign_in))
             .route("/api/directory", post(desk::directory))
             .route("/api/applicants", post(desk::applicants))
             .route("/api/decide", post(desk::decide))

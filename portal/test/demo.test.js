@@ -1,7 +1,7 @@
 // `carecord portal demo`: what it stores, and that interrupting or repeating it duplicates nothing.
 
 import assert from "node:assert/strict";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { after, before, test } from "node:test";
 import { setTimeout } from "node:timers/promises";
@@ -94,6 +94,15 @@ test("every role gets a link that the portal accepts once", async () => {
   await assert.rejects(take(demo.links[0]));
 });
 
+test("the demo's sign-in serves a browser on this machine, and nobody behind a proxy", async () => {
+  const signIn = (user, headers) =>
+    fetch(`${demo.portal}/api/demo`, { method: "POST", body: JSON.stringify({ user }), headers });
+  assert.ok((await (await signIn("alice")).json()).startsWith(`${demo.portal}/#/open/`));
+  assert.equal((await signIn("nobody")).status, 404);
+  assert.equal((await signIn("alice", { "x-forwarded-for": "192.0.2.1" })).status, 403);
+  assert.equal((await signIn("alice", { "sec-fetch-site": "cross-site" })).status, 403);
+});
+
 test("after three interruptions everything is there once", async () => {
   assert.deepEqual(await inventory(), INVENTORY);
 });
@@ -149,15 +158,14 @@ test("a step that was done but not noted can be repeated", async () => {
   assert.deepEqual(await inventory(), INVENTORY);
 });
 
-test("a later run restarts the network, prints new links, and keeps what users have changed", async () => {
+test("a later run restarts the network, prints one address, and keeps what users have changed", async () => {
   await as("alice", "consent reject");
   await as("alice", "consent revoke --from doctor-b");
   await as("ethics", "study approve --sheet net/demo/files/study-potassium.json");
   const changed = await inventory();
   await run("network", "down");
   const printed = await text("portal", "demo", "--output", "table");
-  assert.equal(printed.match(/#\/open\//g).length, demo.links.length);
-  assert.ok(demo.links.every(({ link }) => !printed.includes(link)));
+  assert.deepEqual(printed.match(/http\S+/g), [demo.address]);
   assert.ok(printed.includes(`network down --dir '${dir}'`));
   assert.ok((await fetch(demo.portal)).ok);
   assert.deepEqual(await inventory(), { ...changed, requests: 0, studies: ["approved", "approved"] });
@@ -169,4 +177,19 @@ test("another network is refused and left as it is", async () => {
   await other.run("network", "init", "--topology", "other.toml");
   await assert.rejects(other.run("portal", "demo"), /not the demo network/);
   assert.ok(!existsSync(`${other.dir}/demo`) && !existsSync(`${other.dir}/portals`));
+});
+
+test("a real network refuses the demo's sign-in, even with the demo's files copied into it", async (t) => {
+  const real = commands(`${root}/real`, root);
+  const topology = readFileSync(`${dir}/topology.toml`, "utf8");
+  writeFileSync(`${root}/real.toml`, topology.replaceAll(".carecord.test", ".example.org"));
+  t.after(() => real.run("network", "down"));
+  await real.run("network", "up", "--topology", "real.toml", "--detach");
+  writeFileSync(`${real.dir}/topology.toml`, topology);
+  cpSync(`${dir}/demo`, `${real.dir}/demo`, { recursive: true });
+  await real.run("portal", "add", "HospitalA");
+  const { origin } = new URL((await real.run("portal", "open", "--as", "Admin@HospitalA")).link);
+  const portal = await Portal.at(origin);
+  assert.equal(portal.network.demo, false);
+  await assert.rejects(portal.bytes("demo", { user: "alice" }), { code: "CR-POR-006" });
 });

@@ -109,6 +109,11 @@ test("a link serves once, and neither it nor the outbox through a proxy", async 
   await assert.rejects(portal.bytes("handover", { id: "../pepper" }), { code: "CR-POR-001" });
 });
 
+test("a network without the synthetic patients has no demo sign-in", async () => {
+  assert.equal(portal.network.demo, false);
+  await assert.rejects(portal.bytes("demo", { user: "alice" }), { code: "CR-POR-006" });
+});
+
 test("another site can post nothing, and only people's calls are relayed", async () => {
   assert.equal(
     (await post("/api/register", '{"phone":"+447700900006"}', { "sec-fetch-site": "cross-site" })).code,

@@ -7,7 +7,9 @@ use carecord_sdk::fhir::folder::LeftOut;
 use clap::Args;
 
 use super::interrupt::wait_for_interrupt_or_hangup;
+use super::run_silently;
 use crate::codes::Code;
+use crate::demo::portal::{establish, is_demo_network};
 use crate::demo::{self, Patient, Report};
 use crate::error::{Failure, Outcome};
 use crate::homes::declared;
@@ -15,7 +17,7 @@ use crate::output::Output;
 use crate::process::Process;
 use crate::session::Session;
 use crate::state::NetworkDir;
-use crate::topology::{DEMO, DEMO_WITH_HOMES, Topology};
+use crate::topology::Topology;
 use crate::{bringup, state};
 
 const PATIENTS_MAX: usize = 10_000;
@@ -65,18 +67,27 @@ impl Demo {
         }
         let ours = !is_running(&dir);
         let work = async {
+            // The result lists the steps, so one spinner is enough while they run.
+            let progress = output.step("demo");
+            let quiet = Output::silent();
+            progress.progress("starting the network");
             // Released scripts expect the care of a kept network on its main channel.
             let is_kept = self.keep || self.dir.is_some();
             if self.topology.is_none() && (self.home_channels || !is_kept) {
-                bringup::init_demo(&dir, output)?;
+                bringup::init_demo(&dir, quiet)?;
             }
             if ours {
-                bring_up(&dir, self.topology.as_deref(), Duration::from_secs(self.timeout), output)
+                bring_up(&dir, self.topology.as_deref(), Duration::from_secs(self.timeout), quiet)
                     .await?;
             }
+            if self.topology.is_none() && !is_kept {
+                progress.progress("registering people, a circle and a records office");
+                Box::pin(establish(&dir, run_silently, quiet)).await?;
+            }
+            progress.progress("storing, sharing and opening records");
             let session = Session::open(dir.root())?;
             let channel = session.file().channel(None)?.name.clone();
-            demo::run(session, &channel, patients, output).await
+            demo::run(session, &channel, patients, quiet).await
         };
         let result = tokio::select! {
             // The nodes are detached, so the signals must be caught before the first of them starts.
@@ -115,10 +126,7 @@ impl Demo {
             false if self.dir.is_some() => " --dir carecord-demo".to_owned(),
             false => String::new(),
         };
-        output.note(&format!(
-            "\nNext, try the web portal with synthetic patients:\n  {} portal demo{place}",
-            program()
-        ));
+        output.note(&format!("Next, try the web portal: {} portal demo{place}", program()));
     }
 
     /// A folder of our own goes, unless somebody wants to look at it.
@@ -132,10 +140,7 @@ impl Demo {
         let root = dir.root();
         if self.dir.is_none() && !has_failed && !self.keep {
             std::fs::remove_dir_all(root).map_err(|error| Failure::file(root, &error))?;
-            output.note(&format!(
-                "the network in {} is stopped and removed; --keep leaves it running",
-                root.display()
-            ));
+            output.note("The temporary network is stopped and removed. --keep leaves it running.");
             return Ok(());
         }
         let state = match (ours, self.keep) {
@@ -172,13 +177,6 @@ pub(super) async fn bring_up(
     }
     bringup::deploy(&session, &[], patience, output).await?;
     Box::pin(declared::create(dir, &[], output)).await
-}
-
-/// Whether the directory holds a network that was created from the built-in demo topology.
-pub(super) fn is_demo_network(dir: &NetworkDir) -> bool {
-    dir.read().is_ok_and(|file| !file.is_host())
-        && state::read_text(&dir.topology())
-            .is_ok_and(|text| [DEMO, DEMO_WITH_HOMES].contains(&text.as_str()))
 }
 
 /// This program as it was called, for a command that can be pasted. `make demo` does not put it on the PATH.

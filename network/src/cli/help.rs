@@ -16,7 +16,7 @@ const FIRST_PAGE: [(&str, &[(&str, &str)]); 2] = [
         &[
             ("demo", "Run the end-to-end demo on a temporary network"),
             ("portal", "Try the web portal with `portal demo`, or manage your own"),
-            ("network", "Start a demo network, and inspect, stop or remove a network"),
+            ("network", "Start one with `network demo`, or inspect, stop and remove it"),
             ("consortium", "Set up a production network from one file"),
         ],
     ),

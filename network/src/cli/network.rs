@@ -2,6 +2,7 @@
 
 mod charter;
 mod check;
+pub(super) mod demo;
 mod down;
 mod import;
 mod init;
@@ -23,6 +24,8 @@ pub(super) use charter::export;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Network {
+    /// Start the demo network in the background, with its people registered. The tutorial and the guides use it.
+    Demo(demo::Demo),
     /// Generate certificates, genesis blocks and node configurations, without starting anything.
     Init(init::Init),
     /// Start a network and deploy its chaincodes. With --demo, --test-network or --topology, create it first.
@@ -60,6 +63,7 @@ pub(super) enum Network {
 impl Network {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         match self {
+            Self::Demo(command) => command.run(output).await,
             Self::Init(command) => command.run(output),
             Self::Up(command) => command.run(output).await,
             Self::Sample(command) => command.run(output).await,

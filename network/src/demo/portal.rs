@@ -1,4 +1,5 @@
-//! The data of `carecord portal demo`: three synthetic patients, and something to see for every role.
+//! The content of the demo network: its people and institutions, and for `carecord portal demo` three synthetic patients
+//! with something to see for every role.
 //!
 //! Everything goes through the contracts, as the user who would do it. `demo/progress.json` in the network directory
 //! lists the finished steps.
@@ -10,6 +11,7 @@ mod charts;
 mod claim;
 mod data;
 mod fhir;
+mod institutions;
 mod journal;
 mod messages;
 mod money;
@@ -17,41 +19,67 @@ mod monitoring;
 mod pdf;
 mod private;
 mod seeder;
+mod settings;
 mod studies;
 mod users;
 
-use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use journal::Journal;
 use seeder::Seeder;
+pub(crate) use settings::{add_portal, at_localhost};
 pub(crate) use users::SIGN_INS;
 
 use crate::error::Outcome;
 use crate::output::Output;
 use crate::portals::Home;
 use crate::session::Session;
-use crate::state::{NetworkDir, replace_file};
+use crate::state::{NetworkDir, read_text};
+use crate::topology::{DEMO, DEMO_WITH_HOMES};
 
 const DIRECTORY: &str = "demo";
+/// The end of each organisation's domain in the built-in demo topology.
+const DOMAIN: &str = ".carecord.test";
 
 /// Runs a `carecord` command line without output.
 pub(crate) type RunCommand = fn(&[&str]) -> Outcome<()>;
 
-/// Adds whatever a running demo network still lacks.
+/// Whether the directory holds a network that was created from the built-in demo topology.
+pub(crate) fn is_demo_network(dir: &NetworkDir) -> bool {
+    let Ok(file) = dir.read() else { return false };
+    // The domains are in the certificates, so copying the topology's text into a real network changes nothing.
+    !file.is_host()
+        && file.organisations.iter().all(|organisation| organisation.domain.ends_with(DOMAIN))
+        && read_text(&dir.topology()).is_ok_and(|text| text == DEMO || text == DEMO_WITH_HOMES)
+}
+
+/// Whether the synthetic patients have been stored, so that the portal may let visitors try their accounts.
+pub(crate) fn is_filled(dir: &NetworkDir) -> bool {
+    files(dir).exists() && is_demo_network(dir)
+}
+
+/// Gives a running demo network the shape of a production network: registered people, a circle and a records office.
+pub(crate) async fn establish(dir: &NetworkDir, run: RunCommand, output: Output) -> Outcome<()> {
+    let progress = output.step("people");
+    let seeder = &prepare(dir, run)?;
+    seeder.step("users", users::register(seeder)).await?;
+    progress.done("patients and staff are registered");
+
+    let progress = output.step("institutions");
+    institutions::create(seeder).await?;
+    progress.done("a circle for claims, and a records office");
+    Ok(())
+}
+
+/// Adds the synthetic patients' data that an established demo network still lacks.
 pub(crate) async fn fill(
     dir: &NetworkDir,
     portal: &Home,
     run: RunCommand,
     output: Output,
 ) -> Outcome<()> {
-    let progress = output.step("users");
-    let seeder = &prepare(dir)?;
-    seeder.step("users", users::register(seeder)).await?;
-    name_staff(seeder, portal)?;
-    progress.done("patients and staff");
-
     let progress = output.step("charts");
+    let seeder = &prepare(dir, run)?;
     seeder.step("grants", access::grant(seeder)).await?;
     seeder.step("charts", charts::store(seeder)).await?;
     seeder.step("record numbers", charts::link_numbers(seeder, portal)).await?;
@@ -67,7 +95,7 @@ pub(crate) async fn fill(
     appointments::schedule(seeder, &portal.path()).await?;
     seeder.step("studies", studies::publish_and_invite(seeder, &portal.path())).await?;
     seeder.step("monitoring", monitoring::measure(seeder)).await?;
-    seeder.step("claim", claim::submit_and_adjudicate(seeder, run)).await?;
+    seeder.step("claim", claim::submit_and_adjudicate(seeder)).await?;
     seeder.step("plan", async { claim::import_plan(seeder, &portal.path()) }).await?;
     progress.done("messages, appointments, studies and a claim");
     Ok(())
@@ -78,7 +106,7 @@ pub(crate) fn files(dir: &NetworkDir) -> PathBuf {
     dir.root().join(DIRECTORY).join("files")
 }
 
-fn prepare(dir: &NetworkDir) -> Outcome<Seeder> {
+fn prepare(dir: &NetworkDir, run: RunCommand) -> Outcome<Seeder> {
     let journal = Journal::open(&dir.root().join(DIRECTORY))?;
     users::enrol(dir)?;
     let session = Session::open(dir.root())?;
@@ -90,18 +118,6 @@ fn prepare(dir: &NetworkDir) -> Outcome<Seeder> {
         session,
         journal,
         files: files(dir),
+        run,
     })
-}
-
-/// Gives the portal the display names of the staff, unless it has a list of names.
-fn name_staff(seeder: &Seeder, portal: &Home) -> Outcome<()> {
-    let path = portal.path().join("names.toml");
-    if path.exists() {
-        return Ok(());
-    }
-    let mut names = BTreeMap::from_iter(
-        seeder.catalogue.doctors.iter().map(|(user, it)| (user.as_str(), it.name())),
-    );
-    names.extend(users::DISPLAY_NAMES.map(|(user, name)| (user, name.to_owned())));
-    replace_file(&path, toml::to_string(&names).expect("names are plain text").as_bytes())
 }

@@ -67,7 +67,7 @@ impl StepResult {
 // === impl Report ===
 
 impl Report {
-    /// Two tables: steps, and the nodes' chains.
+    /// A table of the steps. If anything failed, a table of the nodes' chains follows.
     pub fn people(&self) -> String {
         let steps = self.steps.iter().map(|step| {
             [
@@ -87,12 +87,16 @@ impl Report {
                 node.tip.commit_hash.as_deref().map_or_else(|| "-".to_owned(), short),
             ]
         });
+        let chains = if self.ok {
+            "All peers hold the same chain.".to_owned()
+        } else {
+            table(["NODE", "HEIGHT", "HEADER HASH", "COMMIT HASH"], nodes)
+        };
         format!(
-            "{}, {}\n\n{}\n\n{}",
+            "{}, {}\n\n{}\n\n{chains}",
             counted(self.patients, "patient"),
             counted(self.records, "record"),
             table(["STEP", "DONE", "TIME", "", ""], steps),
-            table(["NODE", "HEIGHT", "HEADER HASH", "COMMIT HASH"], nodes)
         )
     }
 }

@@ -19,7 +19,7 @@ use crate::error::Outcome;
 use crate::node::config::NodeConfig;
 use crate::session::Session;
 use crate::state::{NodeEntry, read_credential};
-use crate::{chain, people};
+use crate::{chain, demo, people};
 
 const CERTIFICATE_DAYS: u32 = 365;
 /// Registrars are made by an operator, and devices have no browser.
@@ -47,6 +47,10 @@ impl Issuer {
 }
 
 impl Organisation for Issuer {
+    fn is_demo(&self, session: &Session) -> bool {
+        demo::portal::is_filled(session.dir())
+    }
+
     fn roles(&self, session: &Session) -> Outcome<Vec<Role>> {
         let kind = people::kind(session, &self.organisation)?;
         Ok(ASKED_FOR

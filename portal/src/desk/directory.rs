@@ -6,6 +6,7 @@
 mod locations;
 
 use std::collections::BTreeMap;
+use std::path::Path;
 use std::sync::Arc;
 
 use axum::Json;
@@ -164,7 +165,7 @@ fn staff(portal: &Portal, view: &View) -> Answer<Vec<Colleague>> {
     let users = view.session.file().users.iter();
     let users =
         users.filter(|user| user.role.as_ref().is_some_and(|role| role != Role::Patient.as_str()));
-    let names = display_names(portal)?;
+    let names = display_names(&portal.home)?;
     let users = users.filter_map(|user| {
         let name = names.get(&user.name).unwrap_or(&user.name).clone();
         let (role, org) = (user.role.clone(), Some(user.msp_id.clone()));
@@ -190,9 +191,9 @@ fn staff(portal: &Portal, view: &View) -> Answer<Vec<Colleague>> {
     Ok(users.chain(admitted).chain(named).collect())
 }
 
-/// The optional `names.toml`, which gives users of the network directory their full names.
-fn display_names(portal: &Portal) -> Outcome<BTreeMap<String, String>> {
-    let path = portal.home.join("names.toml");
+/// The optional `names.toml`, which gives users and organisations of the network directory their full names.
+pub(crate) fn display_names(home: &Path) -> Outcome<BTreeMap<String, String>> {
+    let path = home.join("names.toml");
     if !path.exists() {
         return Ok(BTreeMap::new());
     }

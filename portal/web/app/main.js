@@ -4,7 +4,7 @@ import { filled, h, landmark } from "./dom.js";
 import { clearMissingHomes, incompleteNotice } from "./missing-homes.js";
 import { unlessOutage } from "./outage.js";
 import { outagePage, PUBLIC, preload, preloadWorkspace, routesOf } from "./routes.js";
-import { notice, showConnection, showFooter, showHeader } from "./shell.js";
+import { demoBar, notice, showConnection, showFooter, showHeader } from "./shell.js";
 import { t } from "./texts.js";
 import { told } from "./trouble.js";
 
@@ -30,7 +30,7 @@ async function show(said) {
   document.title = `${document.querySelector("header [aria-current]")?.textContent ?? t("Your health records")} · Carecord`;
   banner?.prepend(heading);
   main.classList.toggle("wide", Boolean(wide));
-  filled(main, banner ?? heading, filled(notice, said), incompleteNotice, ...content).ariaBusy = "false";
+  filled(main, demoBar, banner ?? heading, filled(notice, said), incompleteNotice, ...content).ariaBusy = "false";
   if (turn > 1) heading.focus({ preventScroll: true });
   scrollTo(0, 0);
 }
@@ -75,8 +75,9 @@ async function pageOf([name, ...parts], turn) {
 
 /** @param {string} page */
 async function sessionFor(page) {
-  // These pages have to open when the session cannot be resumed: because of the pinned certificates, or offline.
-  const needsNone = page === "trust" || (page === "verify" && !navigator.onLine);
+  // These pages have to open when the session cannot be resumed: because of the pinned certificates, offline, or after
+  // a visitor has closed one of the demo's accounts.
+  const needsNone = page === "trust" || page === "demo" || (page === "verify" && !navigator.onLine);
   if (needsNone || !localStorage.getItem("signed-in")) return undefined;
   const resuming = (await import("./session.js")).resume();
   preload(page);
@@ -137,6 +138,9 @@ keepPages();
 fetch("/api/network")
   .then((answer) => answer.json())
   .then(
-    ({ languages }) => showFooter(languages),
+    ({ languages, demo }) => {
+      showFooter(languages);
+      if (demo) import("./demo.js").then(({ showDemoBar }) => showDemoBar());
+    },
     () => {},
   );

@@ -16,6 +16,7 @@ export const PUBLIC = {
   "sign-in": () => import("./pages/sign-in.js"),
   recover: () => import("./pages/recover.js"),
   open: () => import("./pages/open.js"),
+  demo: () => import("./pages/demo.js"),
   invitation: () => import("./pages/invitation.js"),
   verify: () => import("./pages/verify.js"),
   shared: () => import("./pages/shared.js"),

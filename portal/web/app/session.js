@@ -130,7 +130,7 @@ export async function connected(kept, org = kept.mspId) {
     { id: kept.id, identity, keys, decisions: kept.decisions ? unbase64(kept.decisions) : undefined },
     { patienceMs: PATIENCE_MS, onMissingHome: showMissingHome },
   );
-  nameHospitals(at.network.names);
+  nameHospitals(at.network.titles ?? {});
   /** @type {Session} */
   const session = new Session(kept, person.through(person.gateway.at(org)), at);
   return session;

@@ -11,6 +11,8 @@ import { t } from "./texts.js";
 const TABS = 5;
 
 export const notice = h("p", { class: "notice", role: "status" });
+/** Empty, except in the demo. */
+export const demoBar = h("nav", { class: "demo", "aria-label": t("Roles of the demo") });
 const brand = h(
   "a",
   { class: "brand", href: "#/" },

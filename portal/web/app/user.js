@@ -170,7 +170,7 @@ export class Session {
       .map(({ id, name, org }) => [id, org && !only ? `${name} (${this.organisation(org)})` : name]);
 
   /** @param {string} org */
-  organisation = (org) => this.portal.network.names[org] ?? org;
+  organisation = (org) => this.portal.network.titles?.[org] ?? org;
 
   /** The records with their cards; only new ones cost an entry in the trail. @param {Listed[]} records @returns {Promise<Listed[]>} */
   async withCards(records) {

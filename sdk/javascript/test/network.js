@@ -28,26 +28,38 @@ export function commands(dir, cwd = dir, program = process.env.CARECORD_BIN ?? "
   return { dir, text, run: async (...args) => JSON.parse(await text(...args)), start };
 }
 
-export async function network(...people) {
+function inNewDirectory() {
   const root = mkdtempSync(`${tmpdir()}/carecord-js-`);
   const { dir, text, run, start } = commands(`${root}/net`, root);
-  const { portals } = await run("network", "up", "--demo", "--detach");
   const down = async () => {
     await run("network", "down");
     rmSync(root, { recursive: true });
   };
-  try {
-    await createHomes(run);
-    for (const name of people) await run("identity", "register", name);
-  } catch (error) {
-    await down();
-    throw error;
-  }
   const file = (name, content) => {
     writeFileSync(`${root}/${name}`, content);
     return name;
   };
-  return { root, dir, url: portals[0], run, text, start, file, down };
+  return { root, dir, run, text, start, file, down };
+}
+
+export async function network(...people) {
+  const net = inNewDirectory();
+  const { portals } = await net.run("network", "up", "--demo", "--detach");
+  try {
+    await createHomes(net.run);
+    for (const name of people) await net.run("identity", "register", name);
+  } catch (error) {
+    await net.down();
+    throw error;
+  }
+  return { ...net, url: portals[0] };
+}
+
+/** The network of `carecord portal demo`. `address` is the one that it prints. */
+export async function portalDemo() {
+  const net = inNewDirectory();
+  const { portal, address } = await net.run("portal", "demo");
+  return { ...net, url: portal.replace("localhost", "127.0.0.1"), address };
 }
 
 export const codeFor = async (url, phone) =>

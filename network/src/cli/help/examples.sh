@@ -3,28 +3,23 @@
 # The other paragraphs prepare the next examples. A test runs this file from top to bottom in an empty directory.
 set -euo pipefail
 
-## network up
+## network demo
 # Create and start the demo network in ./carecord-network
-carecord network up --demo --detach
+carecord network demo
 
 ## network status
 carecord network status
 # For a script, which also gets a failure status if anything is wrong
 carecord network status -o json
+# Each node's log is in the network directory
+tail "${CARECORD_DIR:-carecord-network}/logs/hospital-a.log"
 
 ## identity list
 carecord identity list
 
 ## identity register
-# Users who have a certificate already
-carecord identity register alice
-carecord identity register doctor-a
-carecord identity register doctor-b
-# A new user
 carecord identity register maria --role patient --organisation HospitalA
 
-carecord identity register insurer-clerk
-carecord identity register auditor --role auditor --organisation HospitalA
 echo "Haemoglobin 11.2 g/dL" >result.txt
 
 ## record add
@@ -58,7 +53,7 @@ carecord record unhide "$RECORD" --as alice
 # All records, for a week
 carecord consent grant --to doctor-b --days 7 --as alice
 # One record
-carecord consent grant --to doctor-a --record "$RECORD" --as alice
+carecord consent grant --to doctor-b --record "$RECORD" --as alice
 
 ## consent list
 carecord consent list --as alice
@@ -75,7 +70,7 @@ carecord consent explain "$RECORD" --by doctor-b --as alice
 # One grant
 carecord consent revoke "$GRANT" --as alice
 # All access of one person
-carecord consent revoke --from doctor-a --as alice
+carecord consent revoke --from doctor-b --as alice
 
 ## consent request
 carecord consent request --patient maria --days 14 --as doctor-b
@@ -118,6 +113,30 @@ carecord guardian approve maria --by alice --as registrar-b
 
 ## guardian accept
 carecord guardian accept maria --as alice
+
+## money issue
+# Once: registrars of two organisations set up the token
+carecord money init --out rules.json --as registrar-a
+carecord money approve rules.json --as registrar-b
+# Each issue needs both of them too
+carecord money issue 10000 --to alice --out alice.money --as registrar-a
+carecord money approve alice.money --as registrar-b
+
+## visit offer
+# Once: a registrar certifies the doctor, who sets a fee per minute
+carecord visit qualify doctor-a general --as registrar-a
+carecord visit profile --rate 60 --as doctor-a
+# A slot of 30 minutes, in an hour
+carecord visit offer --in 60 --minutes 30 --as doctor-a
+
+## visit request
+# After a doctor has run `visit offer`
+carecord visit request general --budget 2000 --as alice
+# A registrar matches requests to slots, and both sides agree
+carecord visit match general --as registrar-a
+carecord visit accept --as doctor-a
+# This takes a deposit in CARE: see `carecord money issue --help`
+carecord visit confirm --as alice
 
 ## claim plan
 # Members pay a fifth of each claim
@@ -169,6 +188,10 @@ eval "$(carecord completion bash)"
 carecord network down --node insurer
 # Stop everything. `network up` starts it again
 carecord network down
+
+## network up
+# Start the network in ./carecord-network again, in the background
+carecord network up --detach
 
 ## network remove
 carecord network remove

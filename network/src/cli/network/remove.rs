@@ -10,6 +10,8 @@ use crate::error::Outcome;
 use crate::output::Output;
 use crate::state::NetworkDir;
 
+const SCHEMA: &str = "carecord.remove/v1";
+
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Remove {
     #[command(flatten)]
@@ -19,6 +21,12 @@ pub(in crate::cli) struct Remove {
 impl Remove {
     pub(super) fn run(self, output: Output) -> Outcome<()> {
         let dir = NetworkDir::new(&self.folder.dir)?;
+        // A job's last step also runs when the job has failed before it created the network.
+        if !dir.root().exists() {
+            let value = json!({"schema": SCHEMA, "dir": dir.root(), "stopped": 0});
+            output.result(&value, || format!("{} does not exist", dir.root().display()));
+            return Ok(());
+        }
         if !unfinished::is_unfinished(&dir) {
             host::refused(
                 &dir.read()?,
@@ -29,7 +37,7 @@ impl Remove {
         unfinished::empty(&dir)?;
         // A mount point or a link stays, and is empty.
         let _ = std::fs::remove_dir(dir.root());
-        let value = json!({"schema": "carecord.remove/v1", "dir": dir.root(), "stopped": stopped});
+        let value = json!({"schema": SCHEMA, "dir": dir.root(), "stopped": stopped});
         output.result(&value, || {
             format!("{stopped} nodes stopped, and {} removed", dir.root().display())
         });

@@ -123,7 +123,7 @@ impl Status {
         } else if session.file().nodes.iter().any(|node| supervisor::manages(&node.pid_file)) {
             "start the nodes through their supervisor, such as `systemctl start carecord@NODE`"
         } else {
-            "`carecord network up` starts nodes that are down"
+            "`carecord network up --detach` starts nodes that are down"
         };
         Err(Failure::new(Code::Unhealthy, problems.join("\n  ")).hint(hint))
     }

@@ -36,7 +36,7 @@ pub(in crate::cli) struct Up {
     /// Create the network from this topology file, if the directory is new.
     #[arg(long, env = "CARECORD_TOPOLOGY", value_name = "FILE")]
     topology: Option<PathBuf>,
-    /// Create the demo network, if the directory is new.
+    /// Create a plain demo network, without home channels or registered people, if the directory is new.
     #[arg(long, conflicts_with = "topology")]
     demo: bool,
     /// Create a development network with the names, ports and paths of fabric-samples/test-network, if the directory is new.
@@ -270,7 +270,7 @@ async fn await_vault(dir: &NetworkDir, file: &NetworkFile, timeout: Duration, ou
 }
 
 /// Updates the files that Fabric applications read. The network is up without them.
-fn for_applications(dir: &NetworkDir, output: Output) {
+pub(super) fn for_applications(dir: &NetworkDir, output: Output) {
     let updated = dir.read().and_then(|file| {
         connection_profile::write(&file)?;
         if Settings::read(&dir.topology()).test_network {
@@ -415,7 +415,7 @@ fn next_steps(dir: &NetworkDir, file: &NetworkFile) -> [String; 2] {
         Some(patient) => {
             let name = file.full_name(patient);
             [
-                format!("carecord identity register --dir {root} {name}   (each person, once)"),
+                format!("carecord identity register --dir {root} {name}   (if not yet registered)"),
                 format!("carecord record add --dir {root} --as {name} FILE"),
             ]
         }

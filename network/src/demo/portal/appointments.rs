@@ -2,11 +2,13 @@
 
 use std::path::Path;
 
+use carecord_health::appointments::SlotOffer;
+use carecord_health::appointments::model::NewSlot;
 use carecord_health::ids::Id;
 use serde_json::json;
 
 use super::calendar::DAY_S;
-use super::seeder::{Draft, Seeder, card, fixed_id};
+use super::seeder::{Draft, Seeder, card, fixed_id, ledger};
 use crate::clock::now_unix_s;
 use crate::error::Outcome;
 use crate::state::replace_file;
@@ -24,6 +26,8 @@ struct Clinic {
     rate: u32,
     mode: &'static str,
     location: &'static str,
+    /// Whether the times are for the hospital's own patients. Only such times can be booked by a guardian.
+    is_for_own_patients: bool,
 }
 
 /// Payments need a P-256 key, which `doctor-b` of the demo topology does not have.
@@ -34,7 +38,8 @@ const CLINICS: [Clinic; 3] = [
         specialty: "general",
         rate: 0,
         mode: "in-person",
-        location: "Hospital A, 1 Example Street, room 12",
+        location: "Alderbrook General Hospital, 1 Example Street, room 12",
+        is_for_own_patients: true,
     },
     Clinic {
         doctor: "doctor-b",
@@ -43,6 +48,7 @@ const CLINICS: [Clinic; 3] = [
         rate: 0,
         mode: "video",
         location: "https://video.hospital-b.example/{room}",
+        is_for_own_patients: false,
     },
     Clinic {
         doctor: "doctor-c",
@@ -51,6 +57,7 @@ const CLINICS: [Clinic; 3] = [
         rate: 100,
         mode: "video",
         location: "https://video.hospital-b.example/{room}",
+        is_for_own_patients: false,
     },
 ];
 
@@ -103,9 +110,16 @@ async fn offer_week(seeder: &Seeder, clinic: &Clinic, monday: i64) -> Outcome<()
         }
     }
     let offer = json!({"rate": clinic.rate, "location": fixed_id(clinic.location)});
-    unless_refused(
-        seeder.submit(clinic.doctor, "appointments:OfferSlots", &[json!(slots), offer]).await,
-    )
+    if !clinic.is_for_own_patients {
+        let args = [json!(slots), offer];
+        return unless_refused(
+            seeder.submit(clinic.doctor, "appointments:OfferSlots", &args).await,
+        );
+    }
+    let (slots, offer): (Vec<NewSlot>, SlotOffer) =
+        serde_json::from_value(json!([slots, offer])).expect("the demo's slots are well formed");
+    let doctor = seeder.person(clinic.doctor)?;
+    unless_refused(ledger(|| doctor.offer_slots(&slots, &offer)).await)
 }
 
 /// The record with the reason has the id of the request.
@@ -128,7 +142,7 @@ async fn book(seeder: &Seeder, slot: Id) -> Outcome<()> {
     unless_refused(seeder.submit("alice", "appointments:Book", &args).await)
 }
 
-/// Somebody who tries the portal may have changed a doctor's calendar or status. They still get their links.
+/// Somebody who tries the portal may have changed a doctor's calendar or status. They can still use the demo.
 fn unless_refused(result: Outcome<()>) -> Outcome<()> {
     result.or_else(|failure| if failure.is_refusal() { Ok(()) } else { Err(failure) })
 }

@@ -2,18 +2,15 @@
 
 use std::path::Path;
 
-use futures::channel::oneshot;
 use serde_json::{Value, json};
 
 use super::fhir::term;
+use super::private;
 use super::seeder::Seeder;
-use super::{RunCommand, private};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::state::{read_text, replace_file};
 
-/// As much stack as a command has when it runs by itself.
-const STACK_BYTES: usize = 8 << 20;
 /// SNOMED CT code, name and price in US dollars.
 const SERVICES: [(&str, &str, u32); 3] = [
     ("185349003", "Check-up", 180),
@@ -21,7 +18,6 @@ const SERVICES: [(&str, &str, u32); 3] = [
     ("86198006", "Influenza vaccination", 35),
 ];
 
-// In these commands, `@` stands for the directory of the demo's files.
 const CREATE_PLAN: &str =
     "claim plan --hospital HospitalA --share 20 --currency USD --out @plan.json --as insurer-clerk";
 const ENROL: &str =
@@ -35,17 +31,17 @@ const CLAIM: [&str; 5] = [
     "claim clear --all --as insurer-clerk",
 ];
 
-pub(super) async fn submit_and_adjudicate(seeder: &Seeder, run: RunCommand) -> Outcome<()> {
+pub(super) async fn submit_and_adjudicate(seeder: &Seeder) -> Outcome<()> {
     let plan = seeder.files.join("plan.json");
     replace_file(&seeder.files.join("claim.json"), claim(seeder).to_string().as_bytes())?;
     if !plan.exists() {
-        command(seeder, run, CREATE_PLAN).await?;
+        seeder.command(CREATE_PLAN).await?;
     }
     if !read_text(&plan)?.contains(seeder.id_of("alice")?.as_str()) {
-        command(seeder, run, ENROL).await?;
+        seeder.command(ENROL).await?;
     }
     for line in CLAIM {
-        seeder.step(line, command(seeder, run, line)).await?;
+        seeder.step(line, seeder.command(line)).await?;
     }
     Ok(())
 }
@@ -58,26 +54,6 @@ pub(super) fn import_plan(seeder: &Seeder, portal: &Path) -> Outcome<()> {
         private::save(seeder, portal, user, "plans", &json!([plan]))?;
     }
     Ok(())
-}
-
-/// A command has its own runtime, so it needs its own thread.
-async fn command(seeder: &Seeder, run: RunCommand, line: &str) -> Outcome<()> {
-    let expand = |word: &str| match word.strip_prefix('@') {
-        Some(file) => seeder.files.join(file).display().to_string(),
-        None => word.to_owned(),
-    };
-    let mut words = Vec::from_iter(line.split(' ').map(expand));
-    words.push(format!("--dir={}", seeder.session.dir().root().display()));
-    words.push(format!("--channel={}", seeder.channel));
-    let (sender, result) = oneshot::channel();
-    let work = move || drop(sender.send(run(&Vec::from_iter(words.iter().map(String::as_str)))));
-    std::thread::Builder::new()
-        .stack_size(STACK_BYTES)
-        .spawn(work)
-        .map_err(|error| Failure::new(Code::Demonstration, error))?;
-    result
-        .await
-        .map_err(|_| Failure::new(Code::Demonstration, "a command ended without a result"))?
 }
 
 fn claim(seeder: &Seeder) -> Value {
@@ -94,7 +70,7 @@ fn claim(seeder: &Seeder) -> Value {
         "type": term("claim-type", "professional"), "priority": term("processpriority", "normal"),
         "patient": {"reference": format!("Patient/{}", alice.numbers["HospitalA"])},
         "provider": {"display": seeder.catalogue.hospitals["HospitalA"].name},
-        "insurance": [{"sequence": 1, "focal": true, "coverage": {"display": "Example Health Plan"}}],
+        "insurance": [{"sequence": 1, "focal": true, "coverage": {"display": "Meridale Health Insurance"}}],
         "created": date, "billablePeriod": {"start": date, "end": date},
         "item": Vec::from_iter(items), "total": dollars(SERVICES.iter().map(|it| it.2).sum()),
     })

@@ -9,9 +9,11 @@ use carecord_health::model::Record;
 use carecord_proto::hash::sha256;
 use carecord_sdk::card::Card;
 use carecord_sdk::health::{Person, Upload};
+use futures::channel::oneshot;
 use futures::future::LocalBoxFuture;
 use serde_json::Value;
 
+use super::RunCommand;
 use super::calendar::Calendar;
 use super::data::{Catalogue, Patient};
 use super::journal::Journal;
@@ -20,6 +22,9 @@ use crate::error::{Failure, Outcome};
 use crate::session::{Session, from_sdk, retry};
 use crate::wallet::Wallet;
 use crate::{chain, people};
+
+/// As much stack as a command has when it runs by itself.
+const STACK_BYTES: usize = 8 << 20;
 
 pub(super) struct Seeder {
     pub(super) session: Session,
@@ -30,6 +35,7 @@ pub(super) struct Seeder {
     pub(super) journal: Journal,
     /// The directory for files that users load in the portal.
     pub(super) files: PathBuf,
+    pub(super) run: RunCommand,
 }
 
 /// A record to be stored.
@@ -88,6 +94,30 @@ impl Seeder {
             Err(failure) if !failure.is(TAKEN) && !failure.is(STATE) => Err(failure),
             _ => self.settle().await,
         }
+    }
+
+    /// Runs a `carecord` command line, in which `@` stands for the directory of the demo's files.
+    ///
+    /// A command has its own runtime, so it needs its own thread.
+    pub(super) async fn command(&self, line: &str) -> Outcome<()> {
+        let expand = |word: &str| match word.strip_prefix('@') {
+            Some(file) => self.files.join(file).display().to_string(),
+            None => word.to_owned(),
+        };
+        let mut words = Vec::from_iter(line.split(' ').map(expand));
+        words.push(format!("--dir={}", self.session.dir().root().display()));
+        words.push(format!("--channel={}", self.channel));
+        let (sender, result) = oneshot::channel();
+        let run = self.run;
+        let work =
+            move || drop(sender.send(run(&Vec::from_iter(words.iter().map(String::as_str)))));
+        std::thread::Builder::new()
+            .stack_size(STACK_BYTES)
+            .spawn(work)
+            .map_err(|error| Failure::new(Code::Demonstration, error))?;
+        result
+            .await
+            .map_err(|_| Failure::new(Code::Demonstration, "a command ended without a result"))?
     }
 
     /// Stores a record, or finishes the one that an interrupted run began.

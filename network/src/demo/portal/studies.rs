@@ -5,6 +5,8 @@
 
 use std::path::Path;
 
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
 use carecord_proto::hash::sha256;
 use serde_json::{Value, json};
 
@@ -18,6 +20,7 @@ const SCHEMA: &str = "carecord.study-sheet/v1";
 struct Study {
     file: &'static str,
     title: &'static str,
+    /// It also serves as the study's protocol.
     description: &'static str,
 }
 
@@ -37,8 +40,8 @@ const PROPOSED: Study = Study {
 };
 
 pub(super) async fn publish_and_invite(seeder: &Seeder, portal: &Path) -> Outcome<()> {
-    let (_, proposed) = publish(seeder, &PROPOSED).await?;
-    let (id, content) = publish(seeder, &APPROVED).await?;
+    let (_, proposed) = publish(seeder, portal, &PROPOSED).await?;
+    let (id, content) = publish(seeder, portal, &APPROVED).await?;
     for user in ["researcher", "ethics", "doctor-a", "doctor-b"] {
         private::save(seeder, portal, user, "study-sheets", &json!([proposed, content]))?;
     }
@@ -53,12 +56,17 @@ pub(super) async fn publish_and_invite(seeder: &Seeder, portal: &Path) -> Outcom
 /// Returns the study's id and its information sheet.
 async fn publish(
     seeder: &Seeder,
+    portal: &Path,
     Study { file, title, description }: &Study,
 ) -> Outcome<(String, Value)> {
     let hash = |text: &str| hex::encode(sha256(&[text.as_bytes()]));
     let (salt, protocol) = (fixed_id(title), hash(description));
     let commitment = hash(&format!("{SCHEMA}\n{salt}\n{protocol}\n{title}\n{description}"));
     let sheet = json!({"schema": SCHEMA, "salt": salt, "protocol": protocol, "title": title, "description": description});
+    for user in ["researcher", "ethics"] {
+        let copy = json!(STANDARD.encode(description));
+        private::save(seeder, portal, user, &format!("protocol/{protocol}/0"), &copy)?;
+    }
     replace_file(&seeder.files.join(file), sheet.to_string().as_bytes())?;
     let id = commitment[..32].to_owned();
     let study = json!({

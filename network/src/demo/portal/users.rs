@@ -9,40 +9,43 @@ use crate::people;
 use crate::state::NetworkDir;
 
 /// The users that the demo topology lacks: name, organisation and role.
-const ADDED: [(&str, &str, &str); 6] = [
+const ADDED: [(&str, &str, &str); 8] = [
     ("ben", "HospitalA", "patient"),
     ("clara", "HospitalA", "patient"),
     ("doctor-c", "HospitalB", "practitioner"),
     ("ethics", "HospitalA", "regulator"),
     ("auditor", "HospitalA", "auditor"),
+    ("officer-1", "HospitalA", "auditor"),
+    ("officer-2", "HospitalA", "auditor"),
     ("pulse-meter", "HospitalA", "device"),
 ];
 
-/// The doctors' names are in the catalogue.
-pub(super) const DISPLAY_NAMES: [(&str, &str); 5] = [
+/// By user or organisation. The names of the doctors and the hospitals are in the catalogue.
+pub(super) const DISPLAY_NAMES: [(&str, &str); 9] = [
+    ("Insurer", "Meridale Health Insurance"),
+    ("Research", "Norvale Research Institute"),
     ("insurer-clerk", "Ingrid Beispiel"),
     ("researcher", "Ravi Prototype"),
     ("ethics", "Elena Modelo"),
     ("auditor", "Oscar Tester"),
+    ("officer-1", "Olga Primer"),
+    ("officer-2", "Owen Placeholder"),
     ("pulse-meter", "Pulse meter"),
 ];
 
-/// The users who get a sign-in link, each with a description.
-pub(crate) const SIGN_INS: [(&str, &str); 11] = [
-    ("alice", "Patient: Alice Example, with four years of diabetes care. Start here"),
-    ("ben", "Patient: Ben Sample, with a critical potassium result"),
-    (
-        "clara",
-        "Patient: Clara Specimen, who shares nothing. For emergency access, her number is A-101502",
-    ),
-    ("doctor-a", "Clinician at Hospital A: Dr. Anna Exemplar"),
-    ("doctor-b", "Clinician at Hospital B: Dr. Bruno Muster"),
-    ("insurer-clerk", "Insurer"),
-    ("researcher", "Researcher"),
-    ("ethics", "Ethics board"),
-    ("auditor", "Auditor"),
-    ("registrar-a", "Registrar at Hospital A"),
-    ("Admin@HospitalA", "Operator"),
+/// The users who get a sign-in link in the JSON result of `portal demo`.
+pub(crate) const SIGN_INS: [&str; 11] = [
+    "alice",
+    "ben",
+    "clara",
+    "doctor-a",
+    "doctor-b",
+    "insurer-clerk",
+    "researcher",
+    "ethics",
+    "auditor",
+    "registrar-a",
+    "Admin@HospitalA",
 ];
 
 /// Issues certificates to the users who have none yet.
@@ -78,8 +81,7 @@ pub(super) async fn register(seeder: &Seeder) -> Outcome<()> {
         people::register_organisation(session, channel, organisation).await?;
     }
     seeder.settle().await?;
-    let is_ours =
-        |name: &str| ADDED.iter().any(|it| it.0 == name) || SIGN_INS.iter().any(|it| it.0 == name);
+    let is_ours = |name: &str| ADDED.iter().any(|it| it.0 == name) || SIGN_INS.contains(&name);
     let users = session.file().users.iter().filter(|it| is_ours(&it.name) && people::is_person(it));
     people::register(session, channel, &Vec::from_iter(users)).await.into_iter().collect()
 }

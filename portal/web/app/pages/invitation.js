@@ -28,7 +28,7 @@ export async function page(scanned) {
     history.replaceState(null, "", ADDRESS);
   }
   const [me, { network }] = await Promise.all([localStorage.getItem("signed-in") ? resume() : undefined, portal()]);
-  const hospital = network.names[network.organisation];
+  const hospital = network.titles?.[network.organisation] ?? "";
   return {
     title: t("Your invitation from {hospital}", { hospital }),
     content: await contentFor(me, sessionStorage.getItem(SECRET) ?? ""),

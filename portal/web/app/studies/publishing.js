@@ -19,7 +19,7 @@ const HEALTH_RESEARCH = "DUO:0000006";
 
 /** @param {Session} me */
 export function publishing(me) {
-  const boards = Object.entries(me.portal.network.names).filter(([org]) => org !== me.person.org);
+  const boards = Object.entries(me.portal.network.titles ?? {}).filter(([org]) => org !== me.person.org);
   const fields = [
     field(t("Title"), "title", { maxlength: TITLE_MAX, dir: "auto" }),
     lines(t("Description for patients"), "description", { maxlength: DESCRIPTION_MAX, rows: 6 }),

@@ -12,7 +12,7 @@ import { isUpcoming, scheduleOf, visitsAddress, visitsOf } from "../visit.js";
 import { MODES, SPECIALTIES, said } from "../words.js";
 import { byDay, depositOf, feeOf, lengthOf, TIME_ZONE, timeOf, whenOf } from "./labels.js";
 import { locationLine } from "./locations.js";
-import { confirmVisit, freeSlots, hasOwnPool, isOwnSlot, isRefundable, refund } from "./pools.js";
+import { bookable, confirmVisit, freeSlots, hasOwnPool, isOwnSlot, isRefundable, refund } from "./pools.js";
 import { addReason, ownReason, reasonFields, refuseIfBlocked, unshareReason } from "./reason.js";
 
 /** @import { BookablePractitioner, FreeSlot, Match, Slot } from "../model.js" */
@@ -78,7 +78,7 @@ const noLongerFree = () => t("This time is no longer available. Please choose an
 /** @param {Session} me @param {string} patient */
 async function doctors(me, patient) {
   const name = (/** @type {BookablePractitioner} */ it) => me.nameOf(it.practitioner, it.org);
-  const byId = new Map((await all(me.contracts.appointments.listBookable)).map((it) => [it.practitioner, it]));
+  const byId = new Map((await bookable(me, patient)).map((it) => [it.practitioner, it]));
   const listed = [...byId.values()].sort((a, b) => name(a).localeCompare(name(b)));
   const doctorRow = (/** @type {BookablePractitioner} */ it) =>
     row(

@@ -24,6 +24,19 @@ const isAtHome = async (person) => Boolean(person.gateway.home);
 /** Whether the user can choose between their hospital's own pool and the shared one. @param {Session} me */
 export const hasOwnPool = (me) => me.person.forOwnHospital(isAtHome);
 
+/** The doctors whose times can be booked for the patient. @param {Session} me @param {string} patient */
+export async function bookable(me, patient) {
+  const list = (/** @type {{ contracts: Contracts }} */ it) => all(it.contracts.appointments.listBookable);
+  const listed = await list(me);
+  if (patient === me.id) return listed;
+  // A guardian can book only in the pool of the ward's channel. A home channel's list omits those who are in both pools.
+  return me.person.forPatient(patient, async (there) => {
+    const hospital = there.gateway.home?.hospital;
+    const shared = hospital ? listed.filter((it) => it.org === hospital) : [];
+    return [...shared, ...(await list(there))];
+  });
+}
+
 /** The earliest first. A guardian can book only in the pool of the ward's channel. @param {Session} me @param {string} doctor */
 export async function freeSlots(me, doctor, patient = me.id) {
   const list = (/** @type {{ contracts: Contracts }} */ it) => all(it.contracts.appointments.listFreeSlots, doctor);

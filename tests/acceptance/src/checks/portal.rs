@@ -40,7 +40,7 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "portal-demo",
         group: "portal",
-        goal: "`carecord portal demo` gives a working link for each role, and the patient's link opens on a full chart",
+        goal: "At the address of `carecord portal demo`, each role signs in with one click, survives a reload on each page, and meets no dead end",
         work: |it| Box::pin(script(it, "demo")),
     },
     Check {

@@ -42,7 +42,7 @@ function appointing(me) {
 /** @param {Session} me */
 function policyForm(me) {
   const fields = [
-    choice(t("Hospital"), "org", [["", ""], ...Object.entries(me.portal.network.names)], ""),
+    choice(t("Hospital"), "org", [["", ""], ...Object.entries(me.portal.network.titles ?? {})], ""),
     field(
       t("Jurisdiction"),
       "jurisdiction",

@@ -25,6 +25,11 @@ const LAG_MAX = 100;
 
 /** @param {Session} me */
 export async function page(me) {
+  if (me.person.org !== me.portal.network.organisation)
+    return {
+      title: t("Nodes"),
+      content: [callout(undefined, t("Your organisation's nodes are shown in its own portal."))],
+    };
   const { nodes: listed, beside, verdict } = await me.ask("status");
   /** @type {Node[]} */
   const nodes = listed.map((/** @type {Node} */ node) => ({ ...node, ...beside[node.name] }));

@@ -16,8 +16,10 @@ import { ROLES, SPECIALTIES, said } from "../../words.js";
 
 /** @param {Session} me */
 export async function page(me) {
+  // Staff request an account at their own organisation's portal.
+  const isOwnPortal = me.person.org === me.portal.network.organisation;
   /** @type {[Member[], unknown]} */
-  const [applicants] = await Promise.all([me.ask("applicants"), me.learnNames()]);
+  const [applicants] = await Promise.all([isOwnPortal ? me.ask("applicants") : [], me.learnNames()]);
   const own = me.directory.staff.filter((it) => it.org === me.person.org && it.role && it.role !== "hospital-admin");
   const states = own.map((it) =>
     me.contracts.identity.get(it.id).then(
@@ -30,7 +32,7 @@ export async function page(me) {
   return {
     title: t("People"),
     content: [
-      panel({ icon: "inbox", title: t("Account requests") }, requests(me, applicants)),
+      isOwnPortal && panel({ icon: "inbox", title: t("Account requests") }, requests(me, applicants)),
       panel({ icon: "people", title: t("Staff") }, staffTable(me, staff)),
       clinicians.length > 0 && folded(t("Certify a clinician's specialty"), certifying(me, clinicians)),
       folded(t("Suspend or reactivate a patient account"), suspending(me)),

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use carecord::error::{Failure, Outcome};
+use carecord::state::read_text;
 
 use super::short;
 use crate::Context;
@@ -90,8 +91,13 @@ impl Shell {
         if !self.has_demo {
             return Ok(());
         }
-        let script = "export CARECORD_DIR=$__home/network\ncarecord network up --demo --detach --timeout 300";
-        self.succeed(script).await.map_err(|failure| failure.at(self.home.display()))
+        // The manual of an older release expects the network that its own tutorial starts.
+        let tutorial = read_text(&self.checkout.join("docs/start/tutorial.md")).unwrap_or_default();
+        let start =
+            if tutorial.contains("carecord network demo") { "demo" } else { "up --demo --detach" };
+        let script =
+            format!("export CARECORD_DIR=$__home/network\ncarecord network {start} --timeout 300");
+        self.succeed(&script).await.map_err(|failure| failure.at(self.home.display()))
     }
 
     /// Runs a block that must succeed.
