@@ -9,25 +9,16 @@ SHELL := /bin/bash
 ## demo: bring up a network of seven processes and run the main job on it; ARGS="--fhir DIR" uses your own FHIR files
 demo: program
 	. scripts/env.sh
-	echo "[3/3] running the demo (under a minute)" >&2
 	"$$CARECORD_CACHE/bin/carecord" demo --home-channels $(ARGS)
 
-## portal: start the web portal on three synthetic patients, and print a sign-in link for each role; ARGS="--dir DIR" chooses its directory
+## portal: start the web portal on three synthetic patients, and print its address; ARGS="--dir DIR" chooses its directory
 portal: program
 	. scripts/env.sh
-	echo "[3/3] starting the portal" >&2
 	"$$CARECORD_CACHE/bin/carecord" portal demo $(ARGS)
 	command -v carecord >/dev/null || echo "To use the carecord command, first run: export PATH=\"$$CARECORD_CACHE/bin:\$$PATH\"" >&2
 
 program:
-	echo "[1/3] system packages and RocksDB" >&2
-	scripts/setup.sh
-	scripts/rocksdb.sh
-	. scripts/env.sh
-	echo "[2/3] building carecord (the first time: about 10 minutes on two cores)" >&2
-	build --bin carecord
-	mkdir -p "$$CARECORD_CACHE/bin"
-	ln -f "$$CARGO_TARGET_DIR/debug/carecord" "$$CARECORD_CACHE/bin/carecord"
+	scripts/program.sh
 
 ## release: the program for servers, optimised for speed (about 45 minutes on two cores the first time)
 release:
@@ -48,6 +39,12 @@ image: release
 	scripts/setup.sh image
 	. scripts/env.sh
 	scripts/image.sh "$$CARECORD_CACHE/dist/carecord" "$$CARECORD_CACHE/dist/carecord.oci.tar"
+
+## dist: every file of a release, with checksums: an archive of that program, its package and image, and the npm package and Python wheel
+dist: deb
+	scripts/setup.sh dist
+	. scripts/env.sh
+	scripts/dist.sh "$$CARECORD_CACHE/dist/carecord" "$$CARECORD_CACHE/dist/release"
 
 ## test: the quick tier, for every commit; ONLY=a,b runs the tests whose names contain a or b, and LIST=1 lists them
 test:
@@ -83,7 +80,7 @@ lint: setup
 	cargo fmt --all -- --check
 	cargo fmt --manifest-path tests/compat/fuzz/Cargo.toml -- --check
 	cargo tree --locked --manifest-path tests/compat/fuzz/Cargo.toml >/dev/null
-	shellcheck --external-sources --shell=bash scripts/{acceptance,couchdb,deb,image,insurers,javascript,kubernetes,profile-fits,python,released,rocksdb,semver,test-data}.sh .ci/run network/pack/debian/DEBIAN/p* tests/acceptance/checks/{.,deployment,soak}/*.sh
+	shellcheck --external-sources --shell=bash scripts/{acceptance,archive,couchdb,deb,dist,image,insurers,javascript,kubernetes,profile-fits,program,python,released,rocksdb,semver,test-data,workflows}.sh .ci/run network/pack/debian/DEBIAN/p* tests/acceptance/checks/{.,deployment,soak}/*.sh
 	scripts/javascript.sh lint
 	scripts/python.sh lint
 	cargo clippy --workspace --all-targets --locked -- -D warnings
@@ -96,4 +93,4 @@ setup:
 help:
 	@sed -n 's/^## //p' Makefile
 
-.PHONY: demo portal program release deb image test acceptance compat reference fuzz lint setup help
+.PHONY: demo portal program release deb image dist test acceptance compat reference fuzz lint setup help

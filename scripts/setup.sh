@@ -30,7 +30,7 @@ ls /usr/lib/*/libclang-[0-9]*.so* /usr/lib/llvm-*/lib/libclang*.so* 2>/dev/null 
 case ${1:-} in
   lint) tools=(shellcheck) ;;
   compat) tools=(jq) ;;
-  image) tools=(umoci ca-certificates) ;;
+  image | dist) tools=(umoci ca-certificates) ;;
   acceptance) tools=(protobuf-compiler libprotobuf-dev nftables iproute2 ethtool time strace debootstrap umoci ca-certificates lintian openssl softhsm2 opensc curl unzip chromium firefox-esr default-jre-headless) ;;
   *) tools=() ;;
 esac
@@ -45,7 +45,7 @@ if [ "${1:-}" = test ] || [ "${1:-}" = acceptance ]; then
   [ "$1" = test ] || PATH=$PATH:/usr/sbin:$CARECORD_CACHE/nginx/usr/sbin command -v nginx >/dev/null || fetch_nginx=true
   command -v jq >/dev/null || missing+=(jq)
 fi
-case ${1:-} in lint | test | acceptance | compat)
+case ${1:-} in lint | test | acceptance | compat | dist)
   command -v npm >/dev/null || missing+=(npm)
   python3 -c 'import ensurepip' 2>/dev/null || missing+=(python3-venv)
   ;;

@@ -63,6 +63,18 @@ pub(super) const CHECKS: &[Check] = &[
         work: |it| Box::pin(upgrade::check(it, "hosts-upgrade-latest", super::released::LATEST)),
     },
     Check {
+        name: "workflows",
+        group: "hosts",
+        goal: "`actionlint` accepts the release workflow and the manual's example job",
+        work: |_| Box::pin(packages::workflows()),
+    },
+    Check {
+        name: "package-archive",
+        group: "hosts",
+        goal: "The archive, unpacked on a clean Debian, runs `carecord demo`",
+        work: |it| Box::pin(packages::archive(it)),
+    },
+    Check {
         name: "package-deb",
         group: "hosts",
         goal: "The package has no `lintian` errors, installs with CA roots on a clean Debian and runs `carecord demo`, and its units pass `systemd-analyze verify`",

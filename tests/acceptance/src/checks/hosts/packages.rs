@@ -1,4 +1,4 @@
-//! The Debian package and the image, each in a root that has nothing of this machine, and no network but its loopback.
+//! The archive, the Debian package and the image, each in a root that has nothing of this machine, and no network but its loopback.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -37,15 +37,9 @@ pub(super) async fn deb(context: &Context) -> Outcome<Finding> {
     if let Some(left_out) = refused().await {
         return Ok(left_out);
     }
-    let (package, root) =
-        (made(context, "deb", "carecord.deb").await?, context.work.join("debian"));
+    let package = made(context, "deb", "carecord.deb").await?;
     Program::new("lintian").args(["--fail-on", "error"]).args([&package]).succeed(PATIENCE).await?;
-    let bootstrap =
-        Program::new("unshare").args(["--mount", "bash", "-ec", BOOTSTRAP, "bootstrap"]);
-    bootstrap
-        .args([&crate::run::cache().join("debian-with-ca-roots.tar"), &root])
-        .succeed(PATIENCE)
-        .await?;
+    let root = bare_debian(context).await?;
     let bytes = std::fs::copy(&package, root.join("carecord.deb"));
     let bytes = bytes.map_err(|error| Failure::file(&package, &error))?;
     let said = within(&root, "0:0", &["bash", "-eo", "pipefail", "-c", IN_DEBIAN]).await?;
@@ -85,6 +79,39 @@ pub(super) async fn image(context: &Context) -> Outcome<Finding> {
         demo.took.as_secs_f64()
     );
     Ok(Finding::new(figure, !user.starts_with("0:")))
+}
+
+pub(super) async fn archive(context: &Context) -> Outcome<Finding> {
+    if let Some(left_out) = refused().await {
+        return Ok(left_out);
+    }
+    let archive = made(context, "archive", "carecord.tar.gz").await?;
+    let root = bare_debian(context).await?;
+    let bytes = std::fs::copy(&archive, root.join("carecord.tar.gz"));
+    let bytes = bytes.map_err(|error| Failure::file(&archive, &error))?;
+    let script = "export HOME=/tmp; cd; tar -xzf /carecord.tar.gz; carecord/carecord demo; carecord/carecord --version";
+    let said = within(&root, "1000:1000", &["bash", "-ec", script]).await?;
+    let figure =
+        format!("{} MB, {}; the demo ran as an ordinary user", bytes / 1_000_000, version(&said)?);
+    Ok(Finding::new(figure, said.out.contains("All peers hold the same chain")))
+}
+
+pub(super) async fn workflows() -> Outcome<Finding> {
+    let said = Program::new(sources().join("scripts/workflows.sh")).run(PATIENCE).await?;
+    if said.err.contains("micromamba, mamba or conda is needed") {
+        return Ok(Finding::left_out("actionlint", "there is no conda client"));
+    }
+    let figure = if said.ok { "actionlint finds nothing".to_owned() } else { said.out + &said.err };
+    Ok(Finding::new(figure, said.ok))
+}
+
+async fn bare_debian(context: &Context) -> Outcome<PathBuf> {
+    let root = context.work.join("debian");
+    let cached = crate::run::cache().join("debian-with-ca-roots.tar");
+    let bootstrap =
+        Program::new("unshare").args(["--mount", "bash", "-ec", BOOTSTRAP, "bootstrap"]);
+    bootstrap.args([&cached, &root]).succeed(PATIENCE).await?;
+    Ok(root)
 }
 
 async fn refused() -> Option<Finding> {
