@@ -111,6 +111,7 @@ impl Manifest {
             match error.kind() {
                 std::io::ErrorKind::NotFound => {
                     damaged(folder, "manifest.json is missing, so this is not a complete backup")
+                        .hint("if this directory holds several backups, name one of its subdirectories. `carecord backup list --in DIRECTORY` shows them")
                 }
                 _ => Failure::file(&path, &error),
             }

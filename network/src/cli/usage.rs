@@ -1,6 +1,8 @@
 //! Reads the command line, and makes the parser's messages fit this program.
 
+use std::error::Error;
 use std::ffi::OsString;
+use std::num::ParseIntError;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Arg, ArgMatches, Command};
@@ -20,6 +22,12 @@ pub(super) fn parse(root: fn() -> Command, line: &[OsString]) -> Result<ArgMatch
         return parse(root, &line);
     }
     drop_hidden_suggestions(&mut error, command);
+    if let Some(tip) = tip(&error) {
+        // A similar name would only mislead.
+        error.remove(ContextKind::SuggestedArg);
+        error.remove(ContextKind::SuggestedSubcommand);
+        error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
+    }
     Err(error)
 }
 
@@ -67,6 +75,30 @@ fn with_patient_as_argument(
     };
     line.insert(words_used, patient);
     Some(line)
+}
+
+/// Advice for what other programs would have accepted.
+fn tip(error: &clap::Error) -> Option<&'static str> {
+    let typed = |kind| error.get(kind).map(ToString::to_string).unwrap_or_default();
+    let is_bad_number = error.source().is_some_and(|cause| cause.is::<ParseIntError>());
+    match error.kind() {
+        ErrorKind::ValueValidation if is_bad_number => {
+            Some("give a whole number without a unit, such as 7")
+        }
+        ErrorKind::UnknownArgument => match typed(ContextKind::InvalidArg).as_str() {
+            "--json" | "--format" => Some("for JSON, use -o json"),
+            "--out" => Some("this command prints its result, so save it with > FILE"),
+            _ => None,
+        },
+        ErrorKind::InvalidSubcommand
+            if ["log", "logs"].contains(&typed(ContextKind::InvalidSubcommand).as_str()) =>
+        {
+            Some(
+                "each node writes logs/NODE.log in the network directory, and `carecord audit list` shows who has accessed records",
+            )
+        }
+        _ => None,
+    }
 }
 
 /// The parser suggests every similar name, also those that only serve older releases.
@@ -123,6 +155,20 @@ mod tests {
         assert!(said("carecord record list --as a --purpos b").contains("--purpose"));
         parsed("carecord claim list --as a --books b").unwrap();
         parsed("carecord claim sign file --as a").unwrap();
+    }
+
+    #[test]
+    fn a_habit_from_other_programs_is_answered_with_what_works_here() {
+        for (line, remedy) in [
+            ("carecord record list --as a --json", "-o json"),
+            ("carecord audit export --as a --out a.json", "> FILE"),
+            ("carecord consent grant --to b --days 7d --as a", "a whole number"),
+            ("carecord logs", "logs/NODE.log"),
+            ("carecord network logs", "logs/NODE.log"),
+        ] {
+            let said = parsed(line).unwrap_err().to_string();
+            assert!(said.contains(remedy), "{said}");
+        }
     }
 
     #[test]

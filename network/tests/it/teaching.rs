@@ -47,8 +47,17 @@ fn candidates(argument: &Arg) -> Vec<String> {
         "FILE" | "BUNDLE" | "PROTOCOL" | "REQUEST" => "file.json",
         _ => UNKNOWN_ID,
     };
-    let others =
-        ["1", "2030-01-01", "general", "justified", "parent", "critical", "court-order", "DE"];
+    let others = [
+        "1",
+        "2030-01-01",
+        "general",
+        "justified",
+        "parent",
+        "critical",
+        "clinical",
+        "court-order",
+        "DE",
+    ];
     let listed = possible.iter().map(|value| value.get_name());
     listed.chain([likely]).chain(others).map(str::to_owned).collect()
 }
@@ -57,7 +66,9 @@ fn candidates(argument: &Arg) -> Vec<String> {
 fn arguments_for(command: &Command) -> Vec<String> {
     let mut words = Vec::new();
     for argument in command.get_arguments().filter(|argument| argument.get_long() != Some("as")) {
-        if !argument.is_required_set() && !argument.is_positional() {
+        // These are required unless some other option is given.
+        let is_needed = matches!(argument.get_long(), Some("budget" | "epsilon"));
+        if !argument.is_required_set() && !argument.is_positional() && !is_needed {
             continue;
         }
         let parses = |value: &String| {
@@ -65,7 +76,10 @@ fn arguments_for(command: &Command) -> Vec<String> {
             Command::new("test").arg(alone).try_get_matches_from(["test", value]).is_ok()
         };
         words.extend(argument.get_long().map(|long| format!("--{long}")));
-        words.extend(candidates(argument).into_iter().find(parses));
+        let count = argument.get_num_args().map_or(1, |range| range.min_values().max(1));
+        if let Some(value) = candidates(argument).into_iter().find(parses) {
+            words.extend(std::iter::repeat_n(value, count));
+        }
     }
     words
 }

@@ -246,7 +246,7 @@ impl NetworkDir {
         let text = std::fs::read(&path).map_err(|error| match error.kind() {
             std::io::ErrorKind::NotFound => Failure::new(Code::NoNetwork, "there is no network in this directory")
                 .at(self.root.display())
-                .hint("name the network directory with --dir or CARECORD_DIR, or create a network here with `carecord network up --demo` or --topology FILE"),
+                .hint("name the network directory with --dir or CARECORD_DIR, or create a network here with `carecord network demo` or `carecord network up --topology FILE`"),
             _ => Failure::file(&path, &error),
         })?;
         carecord_msp::keystore::pkcs11::remember_rejections_in(&self.root);

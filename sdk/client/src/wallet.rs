@@ -45,7 +45,11 @@ const INSURER: &str = "insurer";
 
 /// Names for ids, as far as this folder knows them; the ledger has none.
 #[derive(Debug, Clone)]
-pub struct Names(BTreeMap<Id, String>);
+pub struct Names {
+    people: BTreeMap<Id, String>,
+    /// By MSP id.
+    organisations: BTreeMap<String, String>,
+}
 
 /// A person's id and encryption key.
 #[derive(Clone)]
@@ -60,7 +64,12 @@ pub struct Wallet {
 impl Names {
     /// The name behind an id, or the id itself.
     pub fn of(&self, id: &Id) -> String {
-        self.0.get(id).cloned().unwrap_or_else(|| id.to_string())
+        self.people.get(id).cloned().unwrap_or_else(|| id.to_string())
+    }
+
+    /// The name by which commands know an organisation, or the MSP id itself.
+    pub(crate) fn of_organisation(&self, msp_id: &str) -> String {
+        self.organisations.get(msp_id).map_or(msp_id, String::as_str).to_owned()
     }
 }
 
@@ -208,7 +217,13 @@ impl Session {
         let users = file.users.iter().rev();
         let named = users.filter_map(|user| Some((known_id(user)?, file.full_name(user))));
         let contacts = contacts::read(self.dir()).unwrap_or_default().into_iter();
-        Names(contacts.map(|(name, id)| (id, name)).chain(named).collect())
+        let organisations = file.organisations.iter();
+        Names {
+            people: contacts.map(|(name, id)| (id, name)).chain(named).collect(),
+            organisations: organisations
+                .map(|organisation| (organisation.msp_id.clone(), organisation.name.clone()))
+                .collect(),
+        }
     }
 
     /// `user` as somebody who acts on the health contracts of `channel`.

@@ -29,7 +29,7 @@ export function checkCard({ title, kind, date, source }) {
   if ([title, kind, source].some((text = "") => [...text].length > CARD_LETTERS_MAX || /\p{Cc}/u.test(text))) {
     throw invalid(`a card's texts have one line of at most ${CARD_LETTERS_MAX} letters`);
   }
-  if (date !== undefined && !isDay(date)) throw invalid("a card's date is a day, written YYYY-MM-DD");
+  if (date !== undefined && !isDay(date)) throw invalid("a record's date must be a day, written YYYY-MM-DD");
 }
 
 /** @param {Bytes} dataKey @param {Binding} binding @param {Card} card */

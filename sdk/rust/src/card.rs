@@ -46,7 +46,7 @@ pub enum Unfit {
     #[error("a card's texts have one line of at most {LETTERS_MAX} letters")]
     Text,
     /// Its date is no day.
-    #[error("a card's date is a day, written YYYY-MM-DD")]
+    #[error("a record's date must be a day, written YYYY-MM-DD")]
     Date,
 }
 

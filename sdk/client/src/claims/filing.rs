@@ -248,7 +248,7 @@ impl<'a> Draft<'a> {
                 .name_of(self.part.plan.insurer.as_str())
                 .unwrap_or("INSURER");
             let place = if self.there.is_in_circle() { "" } else { " --no-circle" };
-            failure.hint(format!("the patient must consent first: `carecord consent grant --to {insurer} --purpose HPAYMT{place}`"))
+            failure.hint(format!("the patient must consent first: `carecord consent grant --to {insurer} --purpose HPAYMT{place}`. If they have ended your own access, they must also grant that again"))
         } else {
             with_adoption_hint(failure)
         }

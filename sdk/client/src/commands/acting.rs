@@ -144,14 +144,16 @@ impl Acting {
         self.output.result(&value, || Reading::of(what, self.session.names()).card(&thing));
     }
 
-    /// Shows several, with a column for each heading and JSON pointer.
+    /// Shows several, with a column for each heading and JSON pointer. If there are none, `why_empty` is said too.
     pub(super) fn list<T: Serialize, const N: usize>(
         &self,
         what: &str,
         things: &[T],
         columns: [(&str, &str); N],
+        why_empty: &str,
     ) {
         self.list_beside(what, things, columns, json!({}));
+        self.note_if_empty(things, why_empty);
     }
 
     /// The same; programs get the fields of `value` too.

@@ -313,7 +313,7 @@ async fn list(trail: &Trail, output: Output) -> Outcome<()> {
                         entry.object.to_string()
                     },
                     names.of(&entry.actor),
-                    entry.org.to_string(),
+                    names.of_organisation(entry.org.as_str()),
                     purpose(entry).to_owned(),
                     decision(entry).to_owned(),
                     short_name(entry, sharing[entry.tx.as_str()] > 1),

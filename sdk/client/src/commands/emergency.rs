@@ -12,6 +12,7 @@ use carecord_sdk::health::{Person, approve_emergency, calls, name_emergency};
 use clap::{Args, Subcommand};
 use serde_json::json;
 
+use crate::acting::meant;
 use crate::clock::moment;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
@@ -30,7 +31,7 @@ pub struct Emergency {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Designate a practitioner for break-glass access (administrator). A second organisation approves by running the
+    /// Designate a practitioner for break-glass access (registrar). A second organisation approves by running the
     /// same command.
     Name(By<Named>),
     /// Declare an emergency and get access to a patient's records for four hours (designated practitioner). Allowed
@@ -47,7 +48,7 @@ enum Command {
     Pending(By<Nothing>),
     /// List when a practitioner used break-glass access in the last seven days, on all channels (auditor).
     Uses(By<Named>),
-    /// End a practitioner's running emergencies, and their designation for break-glass access (administrator of either organisation that gave it).
+    /// End a practitioner's running emergencies, and their designation for break-glass access (registrar of either organisation that gave it).
     End(By<Named>),
     /// Forbid break-glass access to your records, and delete their emergency key shares (patient).
     Forbid(By<Nothing>),
@@ -87,9 +88,8 @@ pub(super) struct Opened {
 
 #[derive(Debug, Args)]
 pub(super) struct Reviewed {
-    /// Id of the emergency, as `emergency declare` printed it.
-    #[arg(value_parser = spelt::<Id>)]
-    emergency: Id,
+    /// Id of the emergency, or its first characters, as `emergency pending` shows it.
+    emergency: String,
     /// Result of the review.
     #[arg(value_parser = spelt::<Verdict>)]
     verdict: Verdict,
@@ -163,6 +163,7 @@ async fn declare(me: &Acting, step: Declared) -> Outcome<()> {
     let broken = me.change(async |person| person.break_glass(&of, reason, full).await).await?;
     me.show("emergency", &json!({"grant": broken.grant, "salt": broken.salt}));
     me.note("this is in the patient's audit log; an auditor will ask for the reason and the salt");
+    me.note("next, list the records with `carecord record list --purpose ETREAT`, and read one with `carecord emergency open ID`");
     Ok(())
 }
 
@@ -207,6 +208,17 @@ async fn open(me: &Acting, step: Opened) -> Outcome<()> {
 
 async fn review(me: &Acting, step: Reviewed) -> Outcome<()> {
     let Reviewed { emergency, verdict } = step;
+    let emergency = match Id::new(emergency.as_str()) {
+        Some(whole) => whole,
+        None => {
+            let (all, complete) =
+                across(&me.person, async |it| it.all_pages(calls::consent::awaiting_review).await)
+                    .await?;
+            complete?;
+            let sought = Sought::new("emergency access that awaits review", "emergency pending");
+            meant(sought, all, |pending| pending.id.to_string(), Some(&emergency))?.id
+        }
+    };
     let reviewed = me.change(async |it| it.review_emergency(&emergency, verdict).await).await?;
     me.show("emergency", &reviewed);
     uses::warn_reviewer(me, &reviewed.by).await;
@@ -221,6 +233,7 @@ async fn pending(me: &Acting, _: Nothing) -> Outcome<()> {
         "emergencies",
         &all,
         [("EMERGENCY", "/id"), ("WHEN", "/at"), ("CLINICIAN", "/by"), ("PATIENT", "/patient")],
+        "no emergency access is waiting for your review",
     );
     complete
 }

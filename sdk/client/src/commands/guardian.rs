@@ -32,9 +32,9 @@ pub struct Guardian {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Propose a guardian for a patient (administrator of the patient's hospital).
+    /// Propose a guardian for a patient (registrar of the patient's hospital).
     Propose(By<Proposed>),
-    /// Approve a proposed guardian (administrator of another organisation, or the patient for a power of attorney).
+    /// Approve a proposed guardian (registrar of another organisation, or the patient for a power of attorney).
     Approve(By<Pair>),
     /// Accept a guardianship, and fetch the keys of earlier records (guardian).
     Accept(By<Ward>),
@@ -206,7 +206,12 @@ async fn admit(me: &Acting, step: Admitted) -> Outcome<()> {
 async fn wards(me: &Acting, _: Nothing) -> Outcome<()> {
     let wards: Vec<Entry> = me.ask(async |person| person.wards().await).await?;
     let columns = [("PATIENT", "/patient"), ("BASIS", "/basis"), ("MAY", "/powers")];
-    me.list("wards", &wards, columns);
+    me.list(
+        "wards",
+        &wards,
+        columns,
+        "you are nobody's guardian. A registrar proposes one with `carecord guardian propose`",
+    );
     Ok(())
 }
 

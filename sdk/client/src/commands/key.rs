@@ -48,11 +48,11 @@ enum Command {
     Rewrap(By<Purposeful>),
     /// Name the recovery contacts who can approve a new certificate if you lose your key (patient).
     Trust(By<Trusted>),
-    /// Start the recovery of a patient's lost signing key (administrator of the patient's hospital).
+    /// Start the recovery of a patient's lost signing key (registrar of the patient's hospital).
     Recover(By<Lost>),
     /// Confirm a patient's key recovery, after speaking to the patient (recovery contact).
     Agree(By<Lost>),
-    /// Approve a patient's key recovery (administrator of another organisation).
+    /// Approve a patient's key recovery (registrar of another organisation).
     Approve(By<Lost>),
     /// Show when a patient's key recovery started, and who has approved it.
     Recovery(By<OfPatient>),
@@ -196,7 +196,12 @@ async fn rewrap(me: &Acting, purpose: Purposeful) -> Outcome<()> {
         };
         sealed.extend(seal_again(&there, records, purpose).await?);
     }
-    me.list("records", &sealed, [("RECORD", "/id"), ("PATIENT", "/owner")]);
+    me.list(
+        "records",
+        &sealed,
+        [("RECORD", "/id"), ("PATIENT", "/owner")],
+        "no record was found whose key needs wrapping again",
+    );
     complete
 }
 

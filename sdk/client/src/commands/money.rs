@@ -39,12 +39,12 @@ enum Command {
     Statement(By<In>),
     /// List your payment channels.
     Channels(By<Nothing>),
-    /// Propose the token's supply cap (administrator). A second organisation approves with `money approve`.
+    /// Propose the token's supply cap (registrar). A second organisation approves with `money approve`.
     #[command(name = "init", visible_alias = "begin")]
     Begin(By<Begin>),
-    /// Propose to issue tokens to a user (administrator). A second organisation approves with `money approve`.
+    /// Propose to issue tokens to a user (registrar). A second organisation approves with `money approve`.
     Issue(By<Issue>),
-    /// Approve a supply cap or an issue that another organisation proposed (administrator).
+    /// Approve a supply cap or an issue that another organisation proposed (registrar).
     #[command(name = "approve", visible_alias = "agree")]
     Agree(By<Agree>),
 }
@@ -172,7 +172,7 @@ async fn statement(me: &Acting, of: In) -> Outcome<()> {
         ("TO", "/to"),
         ("AMOUNT", "/amount"),
     ];
-    me.list("movements", &entries, columns);
+    me.list("movements", &entries, columns, "no CARE has entered or left your account");
     Ok(())
 }
 
@@ -187,7 +187,12 @@ async fn channels(me: &Acting, _: Nothing) -> Outcome<()> {
         ("PAID", "/paidPayee"),
         ("CHANNEL", "/id"),
     ];
-    me.list("channels", &channels, columns);
+    me.list(
+        "channels",
+        &channels,
+        columns,
+        "you have no payment channels. Confirming a paid visit opens one",
+    );
     Ok(())
 }
 

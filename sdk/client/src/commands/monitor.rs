@@ -144,7 +144,12 @@ async fn list(me: &Acting, _: Nothing) -> Outcome<()> {
     let links = me.ask(async |person| person.device_links().await).await?;
     let columns =
         [("LINK", "/id"), ("DEVICE", "/device"), ("STATE", "/status"), ("UNTIL", "/until")];
-    me.list("devices", &links, columns);
+    me.list(
+        "devices",
+        &links,
+        columns,
+        "you have no linked devices. A patient links one with `carecord monitor link DEVICE`",
+    );
     Ok(())
 }
 
@@ -182,7 +187,7 @@ async fn batches(me: &Acting, of: Of) -> Outcome<()> {
         ("GAP", "/batch/gap"),
         ("CONTENT", "/batch/cid"),
     ];
-    me.list("batches", &batches, columns);
+    me.list("batches", &batches, columns, "the device has recorded no measurements");
     Ok(())
 }
 
@@ -212,7 +217,7 @@ async fn alerts(me: &Acting, of: Of) -> Outcome<()> {
         ("LEVEL", "/level"),
         ("TAKEN ON BY", "/by"),
     ];
-    me.list("alerts", &alerts, columns);
+    me.list("alerts", &alerts, columns, "the device has raised no alerts");
     Ok(())
 }
 

@@ -73,7 +73,8 @@ impl<'a> Reading<'a> {
             Value::String(text) => {
                 // Accounts of people are written with this mark before the id.
                 let id = text.strip_prefix("p:").unwrap_or(text);
-                Id::new(id).map_or_else(|| text.clone(), |id| self.names.of(&id))
+                Id::new(id)
+                    .map_or_else(|| self.names.of_organisation(text), |id| self.names.of(&id))
             }
             Value::Array(items) => {
                 items.iter().map(|item| self.text(path, item)).collect::<Vec<_>>().join(", ")

@@ -26,7 +26,7 @@ use crate::commands::target::{Caller, Purposeful};
 use crate::error::{Failure, Outcome};
 use crate::output::{Output, table};
 use crate::session::{Session, from_sdk};
-use crate::wallet::Wallet;
+use crate::wallet::{Names, Wallet};
 use places::Places;
 
 /// A command of the group `record`.
@@ -200,7 +200,8 @@ async fn erase(caller: &Caller, records: &[String], batch: bool, output: Output)
     let places = Places::for_erasing(caller, &session, &ids).await?;
     if let ([only], [_]) = (ids.as_slice(), records) {
         let person = places.keeping(only).await?;
-        let (value, text) = told(&person.erase(only).await.map_err(|error| from_sdk(&error))?);
+        let (value, text) =
+            told(&person.erase(only).await.map_err(|error| from_sdk(&error))?, &session.names());
         output.result(&value, || text);
         return Ok(());
     }
@@ -216,7 +217,9 @@ async fn erase(caller: &Caller, records: &[String], batch: bool, output: Output)
             break;
         }
     }
-    let (values, texts): (Vec<Value>, Vec<String>) = erased.iter().map(told).unzip();
+    let names = session.names();
+    let (values, texts): (Vec<Value>, Vec<String>) =
+        erased.iter().map(|erasure| told(erasure, &names)).unzip();
     output.result(&json!({"schema": "carecord.erasures/v1", "erasures": values}), || {
         texts.join("\n")
     });
@@ -230,13 +233,16 @@ async fn erase(caller: &Caller, records: &[String], batch: bool, output: Output)
 }
 
 /// An erasure for programs, and for people.
-fn told(Erased { tombstone, receipts, silent }: &Erased) -> (Value, String) {
+fn told(Erased { tombstone, receipts, silent }: &Erased, names: &Names) -> (Value, String) {
     let receipts: Vec<&str> = receipts.iter().map(|(org, _)| org.as_str()).collect();
     let silent: Vec<&str> = silent.iter().map(MspId::as_str).collect();
+    let named = |msp_ids: &[&str]| {
+        Vec::from_iter(msp_ids.iter().map(|msp_id| names.of_organisation(msp_id))).join(", ")
+    };
     let mut text =
-        format!("record {} is erased; receipts of {}", tombstone.record, receipts.join(", "));
+        format!("record {} is erased; receipts of {}", tombstone.record, named(&receipts));
     if !silent.is_empty() {
-        text += &format!("; {} will delete when back", silent.join(", "));
+        text += &format!("; {} will delete when back", named(&silent));
     }
     let value = json!({
         "schema": "carecord.erasure/v1", "tombstone": tombstone,

@@ -162,7 +162,12 @@ async fn list(me: &Acting, _: Nothing) -> Outcome<()> {
         ("PLACES", "/places"),
         ("UNTIL", "/until"),
     ];
-    me.list("studies", &studies, columns);
+    me.list(
+        "studies",
+        &studies,
+        columns,
+        "there are no studies. A researcher adds one with `carecord study publish`",
+    );
     Ok(())
 }
 
@@ -209,7 +214,7 @@ async fn offer_place(
 async fn offers(me: &Acting, _: Nothing) -> Outcome<()> {
     let parts = me.ask(async |person| person.my_studies().await).await?;
     let columns = [("STUDY", "/study"), ("STATE", "/status"), ("BY", "/by"), ("UNTIL", "/until")];
-    me.list("offers", &parts, columns);
+    me.list("offers", &parts, columns, "there are no invitations to a study");
     Ok(())
 }
 
@@ -256,7 +261,7 @@ async fn collect(me: &Acting, thing: Thing) -> Outcome<()> {
     let study = which(me, &thing, StudyStatus::Approved).await?;
     let given = me.ask(async |person| person.collect(&study.id).await).await?;
     let columns = [("RECORD", "/record"), ("OF", "/patient"), ("WHEN", "/at")];
-    me.list("contributions", &given, columns);
+    me.list("contributions", &given, columns, "no patient has contributed to this study yet");
     me.note("`carecord record open --purpose HRESCH RECORD` opens one");
     Ok(())
 }

@@ -26,7 +26,7 @@ pub struct Visit {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Certify a practitioner's specialties (administrator).
+    /// Certify a practitioner's specialties (registrar).
     Qualify(By<arranging::Qualify>),
     /// Set your rate, languages, insurers and daily capacity (practitioner).
     Profile(By<arranging::Terms>),
@@ -38,7 +38,7 @@ enum Command {
     Requests(By<Nothing>),
     /// Cancel an appointment request, and its visit until the check-in (patient).
     Cancel(By<Thing>),
-    /// Match waiting requests to open slots (administrator).
+    /// Match waiting requests to open slots (registrar).
     Match(By<arranging::Matching>),
     /// List the waiting requests of a specialty (practitioner).
     Waiting(By<arranging::Pool>),
@@ -132,7 +132,12 @@ async fn list(me: &Acting, _: Nothing) -> Outcome<()> {
         ("PRACTITIONER", "/practitioner"),
         ("A MINUTE", "/rate"),
     ];
-    me.list("visits", &visits, columns);
+    me.list(
+        "visits",
+        &visits,
+        columns,
+        "you have no visits. `carecord visit request --help` shows how to get one",
+    );
     Ok(())
 }
 

@@ -35,7 +35,7 @@ const NO_LONGER_ADMITTED: [(&str, &str); 3] = [
 ];
 
 /// What contracts and vaults tell programs to do, and the same for those who type commands. A longer phrase comes before its parts.
-const COMMANDS: [(&str, &str); 16] = [
+const COMMANDS: [(&str, &str); 18] = [
     (
         "use an identity whose carecord.role attribute the metadata lists for the function",
         "act as a user with such a role: --as USER. `carecord identity list` shows the users and their roles",
@@ -57,7 +57,12 @@ const COMMANDS: [(&str, &str); 16] = [
     ("records:Hide", "`carecord record hide`"),
     ("records:Kept", "`carecord record kept`"),
     ("submit records:Open", "open the record"),
-    ("call token:Init", "run `carecord money init`"),
+    ("call token:Init", "run `carecord money init` and `carecord money approve`"),
+    ("has no profile: set one first", "has no profile: set one with `carecord visit profile`"),
+    (
+        "ask the patient for consent: both",
+        "ask the patient for consent (`carecord consent grant` to read, `carecord consent allow-writing` to add records): both",
+    ),
     (
         "ask for the balance, fold waiting credits with token:Compact,",
         "check `carecord money balance`,",
@@ -118,7 +123,7 @@ fn described(error: &Error) -> Failure {
         Error::Wrap(error) => Failure::new(Code::Seal, error),
         Error::Denied { tx_id } => {
             Failure::foreign("CR-VLT-031", Exit::Denied, "no access to this record")
-                .hint("ask the patient for consent (`carecord consent grant --as PATIENT --to YOU`), unless the record is erased, retracted, withdrawn or part of a stopped study. This attempt is in the audit log")
+                .hint("check the id with `carecord record list`. If it is right, ask the patient for consent (`carecord consent grant --as PATIENT --to YOU`), unless the record is erased, retracted, withdrawn or part of a stopped study. In an emergency, use `carecord emergency open`. This attempt is in the audit log")
                 .tx(tx_id)
         }
         Error::NoKey { record } => {
@@ -188,7 +193,7 @@ fn of_status(step: &str, status: &Status, text: &str) -> Failure {
         }
         Some(code) if is_sent => Failure::new(code, cause).hint(MAY_COMMIT),
         Some(code) => Failure::new(code, cause)
-            .hint("`carecord network status` shows which nodes are running"),
+            .hint("`carecord network status` shows which nodes are running. If a local network is stopped, start it with `carecord network up --detach`"),
         None if status.code() == Grpc::Unimplemented && text.is_empty() => {
             Failure::new(Code::Endorse, format!("{step}: the node serves no gateway"))
                 .hint("the address may be an orderer's. Only peers serve the gateway")

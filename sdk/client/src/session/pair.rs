@@ -34,5 +34,13 @@ pub(super) fn load<T, E: Display>(
             return Ok(pair);
         }
     }
+    let has_key = [b"PRIVATE KEY".as_slice(), b"pkcs11:"]
+        .iter()
+        .any(|mark| key.windows(mark.len()).any(|part| part == *mark));
+    if !has_key {
+        return Err(Failure::new(Code::Certificate, "the file holds no private key")
+            .at(key_file.display())
+            .hint("restore it from a backup. For a patient's lost key, see `carecord key recover --help`"));
+    }
     Err(Failure::new(Code::Certificate, error).at(certificate_file.display()))
 }

@@ -127,7 +127,7 @@ pub(super) async fn carry(me: &Acting, step: Carry) -> Outcome<()> {
     let year = step.year.unwrap_or_else(|| calendar::year(today()));
     let sums = client.carry(&step.link.ids(me)?, year).await?;
     replace_secret(&step.out, format!("{:#}", json!(sums)).as_bytes())?;
-    me.list("sums", &sums, COLUMNS);
+    me.list("sums", &sums, COLUMNS, "no member has a sum for this plan yet");
     me.note("the identities now share one deductible. The member does not have to sign");
     Ok(())
 }
@@ -137,6 +137,6 @@ pub(super) async fn sign(me: &Acting, Sign { file }: Sign) -> Outcome<()> {
         serde_json::from_str(read_text(&file)?.trim_start_matches('\u{feff}'))
             .map_err(|error| Failure::new(Code::Argument, error).at(file.display()))?;
     let signed = Client::of(me).sign(&proposed).await?;
-    me.list("sums", &signed, COLUMNS);
+    me.list("sums", &signed, COLUMNS, "no sum needed a signature");
     Ok(())
 }

@@ -72,6 +72,9 @@ pub(super) async fn remit(me: &Acting, step: Remit) -> Outcome<()> {
         value["dryRun"] = true.into();
         me.output.text("Dry run: nothing is paid.");
     }
+    if payments.is_empty() && batch.failed.is_empty() && batch.held.is_empty() {
+        me.note("no decided claim is waiting for payment. `carecord claim adjudicate` decides submitted claims, and `carecord claim list` shows their states");
+    }
     print_batch(me, value, &batch, || payments_table(me, &payments))
 }
 

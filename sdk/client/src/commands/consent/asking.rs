@@ -88,6 +88,12 @@ pub(super) async fn requests(me: &Acting, _: Nothing) -> Outcome<()> {
         COLUMNS,
         serde_json::json!({"incomplete": is_incomplete}),
     );
+    if !is_incomplete {
+        me.note_if_empty(
+            &requests,
+            "no request for access is open. A doctor makes one with `carecord consent request`",
+        );
+    }
     Ok(())
 }
 
@@ -118,6 +124,9 @@ pub(super) async fn permissions(me: &Acting, _: Nothing) -> Outcome<()> {
     }
     let is_incomplete = places.is_incomplete || complete.is_err();
     me.list_beside("grants", &grants, COLUMNS, serde_json::json!({"incomplete": is_incomplete}));
+    if !is_incomplete {
+        me.note_if_empty(&grants, "no patient has granted you access. `carecord consent request --patient NAME` asks for it");
+    }
     complete
 }
 

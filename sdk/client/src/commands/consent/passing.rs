@@ -65,7 +65,12 @@ pub(super) async fn referrals(me: &Acting, _: Nothing) -> Outcome<()> {
         ("UNTIL", "/grant/until"),
     ];
     let (all, complete) = me.across_homes(received).await?;
-    me.list("referrals", &Vec::from_iter(all.into_iter().map(|(_, it)| it)), columns);
+    me.list(
+        "referrals",
+        &Vec::from_iter(all.into_iter().map(|(_, it)| it)),
+        columns,
+        "you have neither sent nor received a referral",
+    );
     complete
 }
 

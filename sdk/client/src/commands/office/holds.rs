@@ -125,7 +125,7 @@ fn show(me: &Acting, holds: &[(LegalHold, Id)]) -> Outcome<()> {
         ("HELD BY", "/hold/by"),
         ("RELEASED BY", "/hold/released"),
     ];
-    me.list("holds", &Vec::from_iter(rows), columns);
+    me.list("holds", &Vec::from_iter(rows), columns, "there is no legal hold on these records");
     Ok(())
 }
 

@@ -102,7 +102,12 @@ pub(super) async fn records(me: &Acting, step: OfPatient) -> Outcome<()> {
         ("HOLDS", "/holds"),
         ("", "/state"),
     ];
-    me.list("filed", &Vec::from_iter(all.iter().map(row)), columns);
+    me.list(
+        "filed",
+        &Vec::from_iter(all.iter().map(row)),
+        columns,
+        "this hospital has written no record for the patient",
+    );
     Ok(())
 }
 

@@ -166,7 +166,12 @@ pub(super) async fn restore(me: &Acting, step: Stated) -> Outcome<()> {
             rows.push(json!({"record": record, "restored": is_restored}));
         }
     }
-    me.list("restored", &rows, [("RECORD", "/record"), ("RESTORED", "/restored")]);
+    me.list(
+        "restored",
+        &rows,
+        [("RECORD", "/record"), ("RESTORED", "/restored")],
+        "no record needed its key restored",
+    );
     complete(missing, "records that are not in the hospital's custody")
 }
 

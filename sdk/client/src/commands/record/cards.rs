@@ -102,7 +102,7 @@ pub(super) async fn list(caller: &Caller, purpose: &Purposeful, output: Output) 
         output.note(&match caller.role(&session)? {
             Some(Role::Patient) => "you have no records yet. `carecord record add FILE` stores one".to_owned(),
             _ => format!(
-                "no patient lets you read a record for the purpose {}. `carecord consent request --patient PATIENT` asks one",
+                "no patient lets you read a record for the purpose {}. `carecord consent request --patient PATIENT` asks one. After `carecord emergency declare`, add --purpose ETREAT",
                 purpose.as_str()
             ),
         });

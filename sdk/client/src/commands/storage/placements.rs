@@ -132,5 +132,5 @@ fn print(me: &Acting, objects: &[Object], records: &[Record]) {
         ("FAILED CHALLENGES", "/failed"),
         ("PLACEMENT", "/placement"),
     ];
-    me.list("copies", &Vec::from_iter(copies), columns);
+    me.list("copies", &Vec::from_iter(copies), columns, "no copies are stored with a provider");
 }

@@ -38,7 +38,12 @@ pub(super) async fn providers(me: &Acting, _: Nothing) -> Outcome<()> {
         ("PRICE", "/terms/price"),
         ("STATE", "/status"),
     ];
-    me.list("providers", &me.ask(async |it| it.providers().await).await?, columns);
+    me.list(
+        "providers",
+        &me.ask(async |it| it.providers().await).await?,
+        columns,
+        "no provider offers storage",
+    );
     Ok(())
 }
 
@@ -70,7 +75,12 @@ pub(super) async fn list(me: &Acting, _: Nothing) -> Outcome<()> {
         ("PAID", "/paid"),
         ("REFUNDED", "/refunded"),
     ];
-    me.list("quotas", &Vec::from_iter(all(me).await?.iter().map(view)), columns);
+    me.list(
+        "quotas",
+        &Vec::from_iter(all(me).await?.iter().map(view)),
+        columns,
+        "you have rented no storage",
+    );
     Ok(())
 }
 

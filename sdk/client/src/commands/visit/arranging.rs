@@ -212,7 +212,12 @@ pub(super) async fn requests(me: &Acting, _: Nothing) -> Outcome<()> {
         ("WAITS SINCE", "/created"),
         ("VISIT", "/matched"),
     ];
-    me.list("requests", &requests, columns);
+    me.list(
+        "requests",
+        &requests,
+        columns,
+        "you have no requests for a visit. `carecord visit request` makes one",
+    );
     Ok(())
 }
 
@@ -241,7 +246,7 @@ pub(super) async fn waiting(me: &Acting, pool: Pool) -> Outcome<()> {
         ("MINUTES", "/terms/minutes"),
         ("WAITS SINCE", "/created"),
     ];
-    me.list("requests", &requests, columns);
+    me.list("requests", &requests, columns, "no request for this specialty is waiting");
     Ok(())
 }
 

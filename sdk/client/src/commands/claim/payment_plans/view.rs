@@ -26,7 +26,12 @@ pub(super) async fn list(me: &Acting, _: Nothing) -> Outcome<()> {
         ("OUTSTANDING", "/outstanding"),
         ("LATE", "/late"),
     ];
-    me.list("paymentPlans", &Vec::from_iter(plans.iter().map(with_totals)), columns);
+    me.list(
+        "paymentPlans",
+        &Vec::from_iter(plans.iter().map(with_totals)),
+        columns,
+        "you are a party to no payment plan",
+    );
     Ok(())
 }
 
