@@ -129,9 +129,14 @@ fn assert_clean_end_after(signal: Signal) {
         .stderr(Stdio::piped())
         .spawn()
         .unwrap();
-    let mut lines = BufReader::new(demo.stderr.take().unwrap()).lines().map(Result::unwrap);
-    assert!(lines.any(|line| line.contains("ok chaincodes")));
+    let lines = BufReader::new(demo.stderr.take().unwrap()).lines().map(Result::unwrap);
     let dir = cache.path().join(format!("demo-{}", demo.id()));
+    // The demo then runs commands on other threads, which write to its directory.
+    let journal = dir.join("demo/progress.json");
+    while !std::fs::read_to_string(&journal).is_ok_and(|steps| steps.contains("users")) {
+        assert!(demo.try_wait().unwrap().is_none());
+        std::thread::sleep(std::time::Duration::from_millis(20));
+    }
     let file = carecord::state::NetworkDir::new(&dir).unwrap().read().unwrap();
     let nodes = Vec::from_iter(file.nodes.iter().filter_map(|it| Process::of_file(&it.pid_file)));
     assert_eq!(nodes.len(), 7);

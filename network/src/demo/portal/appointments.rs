@@ -8,7 +8,7 @@ use carecord_health::ids::Id;
 use serde_json::json;
 
 use super::calendar::DAY_S;
-use super::seeder::{Draft, Seeder, card, fixed_id, ledger};
+use super::seeder::{Draft, Seeder, card, fixed_id, ledger, unless_refused};
 use crate::clock::now_unix_s;
 use crate::error::Outcome;
 use crate::state::replace_file;
@@ -140,11 +140,6 @@ async fn book(seeder: &Seeder, slot: Id) -> Outcome<()> {
     let args = [json!(reason.id()), json!(slot)];
     seeder.store(reason).await?;
     unless_refused(seeder.submit("alice", "appointments:Book", &args).await)
-}
-
-/// Somebody who tries the portal may have changed a doctor's calendar or status. They can still use the demo.
-fn unless_refused(result: Outcome<()>) -> Outcome<()> {
-    result.or_else(|failure| if failure.is_refusal() { Ok(()) } else { Err(failure) })
 }
 
 fn slot_id(doctor: &str, day: i64, index: i64) -> Id {

@@ -35,13 +35,13 @@ pub(super) async fn submit_and_adjudicate(seeder: &Seeder) -> Outcome<()> {
     let plan = seeder.files.join("plan.json");
     replace_file(&seeder.files.join("claim.json"), claim(seeder).to_string().as_bytes())?;
     if !plan.exists() {
-        seeder.command(CREATE_PLAN).await?;
+        seeder.command(CREATE_PLAN)?;
     }
     if !read_text(&plan)?.contains(seeder.id_of("alice")?.as_str()) {
-        seeder.command(ENROL).await?;
+        seeder.command(ENROL)?;
     }
     for line in CLAIM {
-        seeder.step(line, seeder.command(line)).await?;
+        seeder.step(line, async { seeder.command(line) }).await?;
     }
     Ok(())
 }

@@ -1,10 +1,10 @@
 //! The circle between the first hospital and the insurer, and that hospital's records office.
 
-use super::seeder::Seeder;
+use super::seeder::{Seeder, unless_refused};
 use crate::error::Outcome;
 
 /// Each of these can be repeated.
-const COMMANDS: [&str; 8] = [
+const COMMANDS: [&str; 7] = [
     "circle create HospitalA",
     "identity register officer-1",
     "identity register officer-2",
@@ -12,12 +12,18 @@ const COMMANDS: [&str; 8] = [
     "office appoint officer-1 --as registrar-b",
     "office appoint officer-2 --as registrar-a",
     "office appoint officer-2 --as registrar-b",
-    "office key --as officer-1",
 ];
 
+const RECORDS_KEY: &str = "office key --as officer-1";
+
 pub(super) async fn create(seeder: &Seeder) -> Outcome<()> {
-    for line in COMMANDS {
-        seeder.step(line, seeder.command(line)).await?;
+    // A demo that an earlier release filled stays as its users know it.
+    if seeder.journal.is_done("charts") {
+        return Ok(());
     }
-    Ok(())
+    for line in COMMANDS {
+        seeder.step(line, async { seeder.command(line) }).await?;
+    }
+    // If a user has set up the office already, only their officers can share its key.
+    seeder.step(RECORDS_KEY, async { unless_refused(seeder.command(RECORDS_KEY)) }).await
 }

@@ -50,13 +50,17 @@ impl Journal {
         self.progress.borrow().created
     }
 
+    pub(super) fn is_done(&self, step: &str) -> bool {
+        self.progress.borrow().done.contains(step)
+    }
+
     /// Runs a step unless it is done. An interrupted step runs again, so `work` must be idempotent.
     pub(super) async fn once(
         &self,
         step: &str,
         work: LocalBoxFuture<'_, Outcome<()>>,
     ) -> Outcome<()> {
-        if self.progress.borrow().done.contains(step) {
+        if self.is_done(step) {
             return Ok(());
         }
         work.await.map_err(|failure| match failure.has_place() {

@@ -9,7 +9,6 @@ use carecord_health::model::Record;
 use carecord_proto::hash::sha256;
 use carecord_sdk::card::Card;
 use carecord_sdk::health::{Person, Upload};
-use futures::channel::oneshot;
 use futures::future::LocalBoxFuture;
 use serde_json::Value;
 
@@ -98,8 +97,9 @@ impl Seeder {
 
     /// Runs a `carecord` command line, in which `@` stands for the directory of the demo's files.
     ///
-    /// A command has its own runtime, so it needs its own thread.
-    pub(super) async fn command(&self, line: &str) -> Outcome<()> {
+    /// A command has its own runtime, so it needs its own thread. This waits for the thread without yielding: an
+    /// interrupted demo must not delete its directory while a command still writes to it.
+    pub(super) fn command(&self, line: &str) -> Outcome<()> {
         let expand = |word: &str| match word.strip_prefix('@') {
             Some(file) => self.files.join(file).display().to_string(),
             None => word.to_owned(),
@@ -107,16 +107,13 @@ impl Seeder {
         let mut words = Vec::from_iter(line.split(' ').map(expand));
         words.push(format!("--dir={}", self.session.dir().root().display()));
         words.push(format!("--channel={}", self.channel));
-        let (sender, result) = oneshot::channel();
         let run = self.run;
-        let work =
-            move || drop(sender.send(run(&Vec::from_iter(words.iter().map(String::as_str)))));
+        let work = move || run(&Vec::from_iter(words.iter().map(String::as_str)));
         std::thread::Builder::new()
             .stack_size(STACK_BYTES)
             .spawn(work)
-            .map_err(|error| Failure::new(Code::Demonstration, error))?;
-        result
-            .await
+            .map_err(|error| Failure::new(Code::Demonstration, error))?
+            .join()
             .map_err(|_| Failure::new(Code::Demonstration, "a command ended without a result"))?
     }
 
@@ -140,6 +137,11 @@ pub(super) async fn ledger<T, F: Future<Output = Result<T, carecord_sdk::Error>>
     call: impl Fn() -> F,
 ) -> Outcome<T> {
     retry(|| Box::pin(call())).await.map_err(|error| from_sdk(&error))
+}
+
+/// Somebody who tries the portal may have changed what a step relies on, such as a doctor's calendar. They can still use the demo.
+pub(super) fn unless_refused(result: Outcome<()>) -> Outcome<()> {
+    result.or_else(|failure| if failure.is_refusal() { Ok(()) } else { Err(failure) })
 }
 
 /// The same in every run, so that the ledger refuses a duplicate.
