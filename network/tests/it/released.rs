@@ -44,7 +44,9 @@ fn every_released_command_option_and_argument_is_there() {
         };
         found.is_some_and(|command| rest.is_empty() || command.get_arguments().any(is_named))
     };
-    let missing: Vec<&str> = list.lines().filter(|line| !is_offered(line)).collect();
+    // The lists were made from the help, which mentions this option of `record add`. No release accepted it here.
+    let released = list.lines().filter(|line| *line != "record title --title");
+    let missing: Vec<&str> = released.filter(|line| !is_offered(line)).collect();
     assert!(missing.is_empty(), "{missing:?}");
     assert!(!["claim burn", "claim ask --pla", "claim ask <DAY>"].into_iter().any(is_offered));
 }

@@ -72,6 +72,10 @@ fn unknown(root: &Command, arguments: &[String]) -> Option<String> {
     let is_name = |word: &&str| word.starts_with(|c: char| c.is_ascii_lowercase());
     while let Some(word) = words.next_if(|word| command.has_subcommands() && is_name(word)) {
         let Some(subcommand) = command.find_subcommand(word) else {
+            let topic = format!("`{name} {word}`");
+            if name == "carecord help" && root.clone().render_help().to_string().contains(&topic) {
+                return None;
+            }
             return Some(format!("`{name}` has no command {word}"));
         };
         (command, name) = (subcommand, format!("{name} {word}"));

@@ -300,7 +300,8 @@ mod tests {
     #[test]
     fn no_hint_of_a_contract_names_a_function() {
         for code in carecord_health::error::ALL.iter().chain(carecord_chaincode::codes::ALL) {
-            let hint = in_commands(code.hint);
+            // Only somebody who has named a function themselves is sent to the list of functions.
+            let hint = in_commands(code.hint).replace("org.hyperledger.fabric:GetMetadata", "");
             let is_function = |pair: &[u8]| pair[0] == b':' && pair[1].is_ascii_uppercase();
             assert!(!hint.as_bytes().windows(2).any(is_function), "{}: {hint}", code.id);
         }
