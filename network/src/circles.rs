@@ -152,6 +152,6 @@ fn refuse_unfit([insurer, hospital]: [&str; 2], kinds: [OrgKind; 2]) -> Outcome<
                 "a circle needs an insurer and a hospital, which {insurer} and {hospital} are not"
             ),
         )
-        .hint("the insurer creates the circle and names the hospital. For plans and grants between other organisations, use --no-circle")),
+        .hint("the insurer creates circles and plans, so act as one of its users with --as, and name the hospital. For plans and grants between other organisations, use --no-circle")),
     }
 }

@@ -83,7 +83,7 @@ fn tip(error: &clap::Error) -> Option<&'static str> {
     let is_bad_number = error.source().is_some_and(|cause| cause.is::<ParseIntError>());
     match error.kind() {
         ErrorKind::ValueValidation if is_bad_number => {
-            Some("give a whole number without a unit, such as 7")
+            Some("give a whole number without a unit. Money is in minor units, so 0.60 is 60")
         }
         ErrorKind::UnknownArgument => match typed(ContextKind::InvalidArg).as_str() {
             "--json" | "--format" => Some("for JSON, use -o json"),

@@ -57,7 +57,12 @@ pub(super) struct Membership {
 impl PlanFile {
     /// Reads a file that any version has written.
     pub fn read(path: &Path) -> Outcome<Self> {
-        Ok(Self { path: path.to_owned(), ..read_json(path)? })
+        let file = read_json(path).map_err(|failure| {
+            failure.hint(
+                "give the plan file that the insurer's `carecord claim plan --out FILE` wrote",
+            )
+        })?;
+        Ok(Self { path: path.to_owned(), ..file })
     }
 
     pub(super) fn create(parts: Vec<Part>, path: &Path) -> Outcome<Self> {

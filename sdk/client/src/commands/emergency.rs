@@ -163,7 +163,7 @@ async fn declare(me: &Acting, step: Declared) -> Outcome<()> {
     let broken = me.change(async |person| person.break_glass(&of, reason, full).await).await?;
     me.show("emergency", &json!({"grant": broken.grant, "salt": broken.salt}));
     me.note("this is in the patient's audit log; an auditor will ask for the reason and the salt");
-    me.note("next, list the records with `carecord record list --purpose ETREAT`, and read one with `carecord emergency open ID`");
+    me.note("next, list the records with `carecord record list --purpose ETREAT`, and read one with `carecord emergency open ID --out FILE`");
     Ok(())
 }
 

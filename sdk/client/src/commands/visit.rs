@@ -146,12 +146,21 @@ fn either(states: &[MatchStatus]) -> String {
     Vec::from_iter(states.iter().map(|state| state.as_str())).join(" or ")
 }
 
+const ORDER_OF_STEPS: &str = "after the match, the practitioner runs `carecord visit accept`, the patient `confirm` and `check-in`, \
+    and the practitioner `start`, `stop` and `invoice`. `carecord visit list` shows how far each visit is";
+
 /// The visit that is meant, among those in one of these states.
 async fn which(me: &Acting, given: Option<&str>, states: &[MatchStatus]) -> Outcome<Match> {
     let visits = visits(me).await?;
     let fit = visits.into_iter().filter(|visit| states.contains(&visit.status));
     let what = format!("visit in the state {}", either(states));
-    meant(Sought::new(&what, "visit list"), fit, |visit| visit.id.to_string(), given)
+    let mut fit = fit.peekable();
+    let none_fits = fit.peek().is_none();
+    let found = meant(Sought::new(&what, "visit list"), fit, |visit| visit.id.to_string(), given);
+    if none_fits {
+        return found.map_err(|failure| failure.hint(ORDER_OF_STEPS));
+    }
+    found
 }
 
 /// The caller's visits, oldest first.

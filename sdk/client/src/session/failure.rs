@@ -123,7 +123,7 @@ fn described(error: &Error) -> Failure {
         Error::Wrap(error) => Failure::new(Code::Seal, error),
         Error::Denied { tx_id } => {
             Failure::foreign("CR-VLT-031", Exit::Denied, "no access to this record")
-                .hint("check the id with `carecord record list`. If it is right, ask the patient for consent (`carecord consent grant --as PATIENT --to YOU`), unless the record is erased, retracted, withdrawn or part of a stopped study. In an emergency, use `carecord emergency open`. This attempt is in the audit log")
+                .hint("check the id with `carecord record list`. If it is right, ask the patient for consent (`carecord consent grant --as PATIENT --to YOU`), unless the record is erased, retracted, withdrawn or part of a stopped study. In an emergency, run `carecord emergency declare REASON --patient PATIENT` before `carecord emergency open`. This attempt is in the audit log")
                 .tx(tx_id)
         }
         Error::NoKey { record } => {

@@ -233,6 +233,7 @@ pub(super) async fn cancel(me: &Acting, thing: Thing) -> Outcome<()> {
     )?;
     me.change(async |person| person.cancel_request(&id).await).await?;
     me.show("cancelled", &id);
+    me.note("the request is cancelled. If you have paid a deposit, `carecord visit refund --help` shows how to get it back");
     Ok(())
 }
 
