@@ -20,7 +20,7 @@ pub fn init(
     let made = make(dir, topology, text, output);
     if made.is_ok() {
         unfinished::end(dir);
-    } else if unfinished::empty(dir).is_ok() && !existed {
+    } else if unfinished::discard(dir).is_ok() && !existed {
         let _ = std::fs::remove_dir(dir.root());
     }
     made

@@ -1,6 +1,7 @@
 //! Marks a directory that is being filled, so that an interrupted command can be repeated. `network.json` is written last.
 
 use std::fs::File;
+use std::path::Path;
 
 use crate::backup;
 use crate::codes::Code;
@@ -14,7 +15,7 @@ const LOST_AND_FOUND: &str = "lost+found";
 /// Begins to fill a directory that is new, empty, or was left unfinished. Other commands wait until the result is dropped.
 pub(crate) fn begin(dir: &NetworkDir) -> Outcome<File> {
     let path = dir.root().join(MARKER);
-    if !path.exists() {
+    if !has_marker(dir) {
         refuse_old_folder(dir)?;
     }
     crate::state::private_dir(dir.root())?;
@@ -25,11 +26,7 @@ pub(crate) fn begin(dir: &NetworkDir) -> Outcome<File> {
     if dir.has_network() {
         refuse_old_folder(dir)?;
     }
-    // What somebody else has put there since stays.
-    for name in backup::PARTS.iter().chain(&["nodes", backup::ARCHIVE]) {
-        let part = dir.root().join(name);
-        let _ = std::fs::remove_file(&part).or_else(|_| std::fs::remove_dir_all(&part));
-    }
+    remove_parts(dir)?;
     Ok(marker)
 }
 
@@ -40,18 +37,40 @@ pub(crate) fn end(dir: &NetworkDir) {
 
 /// Whether a command began to create a network here, and did not finish.
 pub(crate) fn is_unfinished(dir: &NetworkDir) -> bool {
-    !dir.has_network() && dir.root().join(MARKER).exists()
+    !dir.has_network() && has_marker(dir)
 }
 
-/// Deletes the directory's content. The files that identify it go last, so that an interrupted removal can be repeated.
+/// The marker is an empty file. Anything else of that name is somebody else's.
+fn has_marker(dir: &NetworkDir) -> bool {
+    let found = dir.root().join(MARKER).symlink_metadata();
+    found.is_ok_and(|found| found.is_file() && found.len() == 0)
+}
+
+/// Deletes what an unfinished command has written, and then the marker.
+pub(crate) fn discard(dir: &NetworkDir) -> Outcome<()> {
+    remove_parts(dir)?;
+    remove_where(dir, |path| path == dir.topology() || carecord_files::is_draft(path))?;
+    end(dir);
+    Ok(())
+}
+
+/// What somebody else has put into the directory stays.
+fn remove_parts(dir: &NetworkDir) -> Outcome<()> {
+    let names = || backup::PARTS.iter().chain(&["nodes", backup::ARCHIVE]);
+    remove_where(dir, |path| names().any(|name| path.ends_with(name)))
+}
+
+/// Deletes the content of a network's directory. `network.json` goes last, so that an interrupted removal can be repeated.
 pub(crate) fn empty(dir: &NetworkDir) -> Outcome<()> {
+    let last = dir.network_file();
+    remove_where(dir, |path| path != last && !path.ends_with(LOST_AND_FOUND))?;
+    remove_where(dir, |path| path == last)
+}
+
+fn remove_where(dir: &NetworkDir, is_chosen: impl Fn(&Path) -> bool) -> Outcome<()> {
     let root = dir.root();
-    let last = [dir.network_file(), root.join(MARKER)];
     let entries = std::fs::read_dir(root).map_err(|error| Failure::file(root, &error))?;
-    let mut paths = Vec::from_iter(entries.flatten().map(|entry| entry.path()));
-    paths.retain(|path| !path.ends_with(LOST_AND_FOUND));
-    paths.sort_by_key(|path| last.contains(path));
-    for path in paths {
+    for path in entries.flatten().map(|entry| entry.path()).filter(|path| is_chosen(path)) {
         // A link is removed, and its target stays.
         let is_directory = path.symlink_metadata().is_ok_and(|found| found.is_dir());
         let removed =

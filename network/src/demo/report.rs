@@ -102,6 +102,6 @@ impl Report {
 }
 
 /// A number with its noun, such as "1 record" or "2 records".
-pub(super) fn counted(count: usize, noun: &str) -> String {
+pub(crate) fn counted(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }

@@ -194,3 +194,25 @@ fn remove_stops_and_deletes_a_network_and_nothing_else() {
     assert_all_end(&network);
     assert!(!Path::new(network.dir()).exists() && network.path("backups/kept").exists());
 }
+
+#[test]
+fn remove_keeps_other_files_in_a_directory_that_holds_no_whole_network() {
+    let network = Running::unmade();
+    let dir = Path::new(network.dir());
+    let marker = dir.join("unfinished");
+    fs::create_dir_all(dir.join("users")).unwrap();
+    fs::write(dir.join("notes.txt"), "mine").unwrap();
+
+    fs::create_dir(&marker).unwrap();
+    assert!(network.attempt("network remove").unwrap_err().contains("CR-NET-018"));
+    fs::remove_dir(&marker).unwrap();
+    fs::write(&marker, "a list of things to do").unwrap();
+    assert!(network.attempt("network remove").unwrap_err().contains("CR-NET-018"));
+    assert!(network.attempt("network init --demo").unwrap_err().contains("is not empty"));
+    assert!(dir.join("users").exists());
+
+    fs::write(&marker, "").unwrap();
+    network.run("network remove");
+    let left = Vec::from_iter(fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().file_name()));
+    assert_eq!(left, ["notes.txt"]);
+}

@@ -5,6 +5,7 @@ use serde_json::json;
 
 use crate::bringup;
 use crate::cli::target::Folder;
+use crate::demo::counted;
 use crate::error::Outcome;
 use crate::output::Output;
 use crate::state::NetworkDir;
@@ -31,7 +32,7 @@ impl Down {
             bringup::stop_nodes(&named.collect::<Outcome<Vec<_>>>()?)?
         };
         let value = json!({"schema": "carecord.down/v1", "stopped": stopped});
-        output.result(&value, || format!("{stopped} nodes stopped"));
+        output.result(&value, || format!("{} stopped", counted(stopped, "node")));
         Ok(())
     }
 }

@@ -6,6 +6,7 @@ use serde_json::json;
 use crate::bringup::{self, unfinished};
 use crate::cli::host;
 use crate::cli::target::Folder;
+use crate::demo::counted;
 use crate::error::Outcome;
 use crate::output::Output;
 use crate::state::NetworkDir;
@@ -27,19 +28,28 @@ impl Remove {
             output.result(&value, || format!("{} does not exist", dir.root().display()));
             return Ok(());
         }
-        if !unfinished::is_unfinished(&dir) {
+        let stopped = if unfinished::is_unfinished(&dir) {
+            // No node is started before the network is complete.
+            unfinished::discard(&dir)?;
+            0
+        } else {
             host::refused(
                 &dir.read()?,
                 "other members rely on this host. Leave with `carecord org leave` first, and then stop it and delete its directory yourself",
             )?;
-        }
-        let stopped = bringup::stop_with_services(&dir)?;
-        unfinished::empty(&dir)?;
-        // A mount point or a link stays, and is empty.
+            let stopped = bringup::stop_with_services(&dir)?;
+            unfinished::empty(&dir)?;
+            stopped
+        };
+        // A mount point or a link stays, and so does a directory with somebody else's files.
         let _ = std::fs::remove_dir(dir.root());
         let value = json!({"schema": SCHEMA, "dir": dir.root(), "stopped": stopped});
         output.result(&value, || {
-            format!("{stopped} nodes stopped, and {} removed", dir.root().display())
+            format!(
+                "{} stopped, and the network in {} removed",
+                counted(stopped, "node"),
+                dir.root().display()
+            )
         });
         Ok(())
     }
