@@ -74,7 +74,7 @@ impl Verdict {
         };
         let damaged_nodes = metrics.iter().filter(|(_, text)| damaged(text) > 0);
         Self {
-            channels: channels.iter().map(|it| it.judge(own)).collect(),
+            channels: channels.iter().map(|it| it.judge_for_all(own)).collect(),
             short_records: short.map(|here| here.max(elsewhere(|it| it.short_records))),
             unrepairable_records: metrics
                 .iter()

@@ -79,6 +79,17 @@ impl Channel {
         }
     }
 
+    /// The verdict for a directory. A single directory has no `own`, and speaks for the users of all its organisations.
+    pub(super) fn judge_for_all(&self, own: Option<&str>) -> Availability {
+        let verdict = self.judge(own);
+        if own.is_some() || !verdict.available {
+            return verdict;
+        }
+        let writable = self.without(|node| node.write_obstacle.is_some());
+        let stranded = writable.holders(false).into_iter().find(|name| self.is_used_by(Some(name)));
+        stranded.map_or(verdict, |organisation| self.judge(Some(organisation)))
+    }
+
     /// The verdict for the users of `own`, who need one of its peers. Without `own`, for whoever has a peer.
     pub(super) fn judge(&self, own: Option<&str>) -> Availability {
         let writable = self.without(|it| it.write_obstacle.is_some());
@@ -221,6 +232,28 @@ mod tests {
             let Availability { available, opens, survives_failure, .. } = channel.judge(Some("A"));
             assert_eq!(opens, available || machines.contains('!'), "{machines}");
             assert_eq!((available, survives_failure), expected, "{machines}, main {main:?}");
+        }
+    }
+
+    #[test]
+    fn a_single_directory_is_available_only_if_every_user_of_the_channel_has_a_peer() {
+        for (machines, hospital, cause) in [
+            ("Apo Bpo Cpo", None, None),
+            ("Ap- Bpo Cpo", None, Some("no peer of A serves it")),
+            ("Ap- Bpo Cpo Ap", None, None),
+            ("Ap- Bpo Cpo", Some("A"), Some("no peer of A serves it")),
+            ("Ap- Bpo Cpo", Some("B"), None),
+        ] {
+            let channel = Channel {
+                name: String::new(),
+                hospital: hospital.map(str::to_owned),
+                nodes: nodes(machines),
+                main_orderers: None,
+                shortages: Vec::new(),
+            };
+            let verdict = channel.judge_for_all(None);
+            assert_eq!(verdict.cause.as_deref(), cause, "{machines}, home of {hospital:?}");
+            assert_eq!(verdict.available, cause.is_none());
         }
     }
 }
