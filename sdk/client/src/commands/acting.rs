@@ -156,7 +156,21 @@ impl Acting {
         self.note_if_empty(things, why_empty);
     }
 
-    /// The same; programs get the fields of `value` too.
+    /// The same for a list that may lack entries. It then fails with `complete`, and does not claim that there are none.
+    pub(super) fn list_partial<T: Serialize, const N: usize>(
+        &self,
+        what: &str,
+        (things, complete): (&[T], Outcome<()>),
+        columns: [(&str, &str); N],
+        why_empty: &str,
+    ) -> Outcome<()> {
+        self.list_beside(what, things, columns, json!({}));
+        complete?;
+        self.note_if_empty(things, why_empty);
+        Ok(())
+    }
+
+    /// Shows several; programs get the fields of `value` too.
     pub(super) fn list_beside<T: Serialize, const N: usize>(
         &self,
         what: &str,

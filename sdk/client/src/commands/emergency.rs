@@ -229,13 +229,12 @@ async fn pending(me: &Acting, _: Nothing) -> Outcome<()> {
     let (mut all, complete) =
         across(&me.person, async |it| it.all_pages(calls::consent::awaiting_review).await).await?;
     all.sort_by_key(|it| it.at);
-    me.list(
+    me.list_partial(
         "emergencies",
-        &all,
+        (&all, complete),
         [("EMERGENCY", "/id"), ("WHEN", "/at"), ("CLINICIAN", "/by"), ("PATIENT", "/patient")],
         "no emergency access is waiting for your review",
-    );
-    complete
+    )
 }
 
 /// Reminds an auditor beside another command, which does not fail because of it.

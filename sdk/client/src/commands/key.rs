@@ -196,13 +196,12 @@ async fn rewrap(me: &Acting, purpose: Purposeful) -> Outcome<()> {
         };
         sealed.extend(seal_again(&there, records, purpose).await?);
     }
-    me.list(
+    me.list_partial(
         "records",
-        &sealed,
+        (&sealed, complete),
         [("RECORD", "/id"), ("PATIENT", "/owner")],
         "no record was found whose key needs wrapping again",
-    );
-    complete
+    )
 }
 
 /// Seals the keys of records to all who may read them now; answers those of which the caller had one.

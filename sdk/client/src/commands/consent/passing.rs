@@ -65,13 +65,12 @@ pub(super) async fn referrals(me: &Acting, _: Nothing) -> Outcome<()> {
         ("UNTIL", "/grant/until"),
     ];
     let (all, complete) = me.across_homes(received).await?;
-    me.list(
+    me.list_partial(
         "referrals",
-        &Vec::from_iter(all.into_iter().map(|(_, it)| it)),
+        (&Vec::from_iter(all.into_iter().map(|(_, it)| it)), complete),
         columns,
         "you have neither sent nor received a referral",
-    );
-    complete
+    )
 }
 
 pub(super) async fn accept(me: &Acting, thing: Thing) -> Outcome<()> {
