@@ -35,16 +35,7 @@ impl Host {
     }
 
     fn open(&self) -> Option<Session> {
-        Session::open(&self.0).ok().filter(|session| session.file().is_host())
-    }
-
-    /// A whole network learns the channels that other tools have joined its peers to. A host joins by `network join`.
-    fn record_joined_channels(&self) -> Outcome<()> {
-        let session = Session::open(&self.0).ok().filter(|session| !session.file().is_host());
-        match session.filter(|session| !joined::unrecorded(session.file()).is_empty()) {
-            Some(session) => in_runtime(joined::record_all(&session).map(Ok)),
-            None => Ok(()),
-        }
+        Session::open(&self.0).ok()
     }
 }
 
@@ -54,10 +45,15 @@ pub(super) fn around(
     output: Output,
     command: impl FnOnce() -> Outcome<()>,
 ) -> Outcome<()> {
-    let Some(session) = host.as_ref().and_then(Host::open) else {
-        host.as_ref().map_or(Ok(()), Host::record_joined_channels)?;
+    let Some(session) = host.as_ref().and_then(Host::open) else { return command() };
+    if !session.file().is_host() {
+        // A whole network learns the channels that other tools have joined its peers to. A host joins by `network join`.
+        if !joined::unrecorded(session.file()).is_empty() {
+            in_runtime(joined::record_all(&session).map(Ok))?;
+        }
+        drop(session);
         return command();
-    };
+    }
     in_runtime(async {
         configuring::follow(&session).await;
         crate::renewal::automatic::start_in_command(&session, output).await;
