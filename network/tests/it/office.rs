@@ -179,7 +179,7 @@ fn custody_under_a_hold_covers_withdrawn_records_and_titles() {
     refused(network, erase, "CR-CC-053");
     refused(
         network,
-        &format!("office correct alice --record {note} --file order.txt --as a1"),
+        &format!("office correct alice --record {} --file order.txt --as a1", &note[..8]),
         "CR-CC-053",
     );
     refused(network, &format!("record title {note} hers --as alice"), "CR-VLT-052");

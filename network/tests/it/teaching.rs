@@ -175,3 +175,24 @@ fn a_prefix_selects_a_record_in_every_command_and_a_name_is_not_taken_for_a_gran
     assert_eq!(log["actions"].as_array().unwrap().last().unwrap(), "erase");
     assert_eq!(network.run("record list --as alice")["records"][0]["id"], ids[1]);
 }
+
+#[test]
+fn a_prefix_selects_a_slot_and_a_device_link() {
+    let network = Running::unmade();
+    network.run("network demo");
+    let prefix = |id: &serde_json::Value| id.as_str().unwrap()[..8].to_owned();
+
+    network.run("visit qualify doctor-a general --as registrar-a");
+    network.run("visit profile --rate 60 --as doctor-a");
+    let slot = prefix(&network.run("visit offer --in 60 --as doctor-a")["slot"]["id"]);
+    network.run("visit request general --budget 2000 --as alice");
+    let picked = network.run(&format!("visit pick general --slot {slot} --as doctor-a"));
+    assert_eq!(prefix(&picked["visit"]["slot"]), slot);
+
+    let link = network.run("monitor link pulse-meter --as alice")["link"]["id"].clone();
+    let refusal = network.attempt(&format!("monitor accept {} --as pulse-meter", prefix(&link)));
+    assert!(refusal.unwrap_err().contains("whole id"));
+    network.run(&format!("monitor accept {} --as pulse-meter", link.as_str().unwrap()));
+    let ended = network.run(&format!("monitor unlink {} --as alice", prefix(&link)));
+    assert_eq!(ended["ended"], link);
+}

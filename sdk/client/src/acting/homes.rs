@@ -51,4 +51,19 @@ impl Acting {
         }
         super::meant(sought, all, |(id, _)| id.to_string(), given).map(|(_, entry)| entry)
     }
+
+    /// The id that `given` is, or else the one of `list` that it begins. A whole id is left for the ledger to judge.
+    pub(crate) async fn whole_id<T>(
+        &self,
+        (sought, given): (Sought<'_>, &str),
+        list: impl AsyncFn(&Person) -> Result<Vec<T>, Error>,
+        id_of: impl Fn(&T) -> &Id,
+    ) -> Outcome<Id> {
+        if let Some(whole) = Id::new(given) {
+            return Ok(whole);
+        }
+        let candidate = |entry: &T| Some(id_of(entry).clone());
+        let (_, entry) = self.select((sought, Some(given)), list, candidate).await?;
+        Ok(id_of(&entry).clone())
+    }
 }

@@ -6,13 +6,14 @@ use carecord_health::consent::{Grantee, NewGrant};
 use carecord_health::ids::Id;
 use carecord_health::telemetry::model::{NewRule, Rule};
 use carecord_health::telemetry::words::Severity;
-use carecord_health::vocabulary::{Purpose, Verb};
+use carecord_health::vocabulary::{Purpose, Role, Verb};
 use carecord_sdk::health::{Person, calls, random_id};
 use clap::{Args, Subcommand};
 
 use crate::clock::now_unix_s;
-use crate::commands::acting::{Acting, By, Nothing, spelt};
-use crate::error::Outcome;
+use crate::codes::Code;
+use crate::commands::acting::{Acting, By, Nothing, Sought, meant, spelt};
+use crate::error::{Failure, Outcome};
 use crate::output::Output;
 use crate::session::from_sdk;
 
@@ -70,9 +71,23 @@ pub(super) struct Allow {
 
 #[derive(Debug, Args)]
 pub(super) struct Of {
-    /// Id of the link, as `monitor link` printed it.
-    #[arg(value_parser = spelt::<Id>)]
-    link: Id,
+    /// Id of the link, as `monitor link` printed it. The patient may give a unique prefix.
+    link: String,
+}
+
+impl Of {
+    async fn id(&self, me: &Acting) -> Outcome<Id> {
+        if let Some(whole) = Id::new(&self.link) {
+            return Ok(whole);
+        }
+        if me.role_of(me.own_id()).await? != Role::Patient {
+            return Err(Failure::new(Code::Argument, "this is not the whole id of a device link")
+                .hint("only the patient can list links, with `carecord monitor list`. Ask them for the whole id"));
+        }
+        let links = me.ask(async |person| person.device_links().await).await?;
+        let ids = links.into_iter().map(|link| link.id);
+        meant(Sought::new("device link", "monitor list"), ids, Id::to_string, Some(&self.link))
+    }
 }
 
 #[derive(Debug, Args)]
@@ -92,9 +107,8 @@ pub(super) struct Watch {
 
 #[derive(Debug, Args)]
 pub(super) struct Alert {
-    /// Id of the alert, as `monitor alerts` shows it.
-    #[arg(value_parser = spelt::<Id>)]
-    alert: Id,
+    /// Id of the alert, as `monitor alerts` shows it, or a unique prefix of it.
+    alert: String,
 }
 
 // === impl Monitor ===
@@ -154,31 +168,35 @@ async fn list(me: &Acting, _: Nothing) -> Outcome<()> {
 }
 
 async fn accept(me: &Acting, of: Of) -> Outcome<()> {
-    me.show("link", &me.change(async |person| person.accept_link(&of.link).await).await?);
+    let link = of.id(me).await?;
+    me.show("link", &me.change(async |person| person.accept_link(&link).await).await?);
     Ok(())
 }
 
 async fn unlink(me: &Acting, of: Of) -> Outcome<()> {
-    me.change(async |person| person.unlink_device(&of.link).await).await?;
-    me.show("ended", &of.link);
+    let link = of.id(me).await?;
+    me.change(async |person| person.unlink_device(&link).await).await?;
+    me.show("ended", &link);
     Ok(())
 }
 
 async fn erase(me: &Acting, of: Of) -> Outcome<()> {
     use calls::telemetry::{erase_batches, erase_former_batches};
+    let link = of.id(me).await?;
     // The main channel learns of the link only if its patient has moved, and may erase it.
-    if me.ask(async |person| person.preview(erase_former_batches(&of.link)).await).await? {
-        me.ask(async |person| person.preview(erase_batches(&of.link)).await).await?;
-        me.change(async |person| person.call(erase_former_batches(&of.link)).await).await?;
+    if me.ask(async |person| person.preview(erase_former_batches(&link)).await).await? {
+        me.ask(async |person| person.preview(erase_batches(&link)).await).await?;
+        me.change(async |person| person.call(erase_former_batches(&link)).await).await?;
     }
     // This comes last, because it cannot be repeated.
-    me.change(async |person| person.call(erase_batches(&of.link)).await).await?;
-    me.show("erased", &of.link);
+    me.change(async |person| person.call(erase_batches(&link)).await).await?;
+    me.show("erased", &link);
     Ok(())
 }
 
 async fn batches(me: &Acting, of: Of) -> Outcome<()> {
-    let batches = me.ask(async |person| person.batches(&of.link).await).await?;
+    let link = of.id(me).await?;
+    let batches = me.ask(async |person| person.batches(&link).await).await?;
     let columns = [
         ("BATCH", "/batch/seq"),
         ("SAMPLES", "/batch/samples"),
@@ -194,11 +212,12 @@ async fn batches(me: &Acting, of: Of) -> Outcome<()> {
 async fn rule(me: &Acting, step: Watch) -> Outcome<()> {
     let content = crate::state::read_file(&step.file)?;
     let patient = me.id_of(&step.patient)?;
+    let link = step.of.id(me).await?;
     // The rule is a record of the patient's, so their side can open it and nobody else learns what is watched.
     let record = me.change(async |person| person.add_record(&patient, &content).await).await?;
     let new = NewRule {
         id: random_id().map_err(|error| from_sdk(&error))?,
-        link: step.of.link,
+        link,
         cid: record.cid,
         commitment: record.commitment,
         severity: step.severity,
@@ -209,7 +228,8 @@ async fn rule(me: &Acting, step: Watch) -> Outcome<()> {
 }
 
 async fn alerts(me: &Acting, of: Of) -> Outcome<()> {
-    let alerts = me.ask(async |person| person.alerts(&of.link).await).await?;
+    let link = of.id(me).await?;
+    let alerts = me.ask(async |person| person.alerts(&link).await).await?;
     let columns = [
         ("ALERT", "/id"),
         ("SEVERITY", "/severity"),
@@ -222,6 +242,9 @@ async fn alerts(me: &Acting, of: Of) -> Outcome<()> {
 }
 
 async fn acknowledge(me: &Acting, step: Alert) -> Outcome<()> {
-    me.show("alert", &me.change(async |person| person.acknowledge(&step.alert).await).await?);
+    let sought = Sought::new("alert that you may acknowledge", "monitor alerts LINK");
+    let open = async |person: &Person| person.open_alerts().await;
+    let alert = me.whole_id((sought, &step.alert), open, |open| &open.alert.id).await?;
+    me.show("alert", &me.change(async |person| person.acknowledge(&alert).await).await?);
     Ok(())
 }

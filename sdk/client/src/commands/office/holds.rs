@@ -12,7 +12,7 @@ use clap::Args;
 use serde_json::json;
 
 use super::evidence;
-use super::lists::{chosen, filed};
+use super::lists::{chosen, filed, whole_ids};
 use crate::clock::{moment, now_unix_s};
 use crate::commands::acting::{Acting, spelt};
 use crate::error::{Failure, Missing, Outcome};
@@ -25,8 +25,8 @@ pub(super) struct Order {
     #[arg(long, value_name = "FILE")]
     evidence: PathBuf,
     /// Only this record; may be repeated. Default: the patient's present records.
-    #[arg(long = "record", value_name = "ID", value_parser = spelt::<Id>)]
-    records: Vec<Id>,
+    #[arg(long = "record", value_name = "ID")]
+    records: Vec<String>,
 }
 
 #[derive(Debug, Args)]
@@ -48,15 +48,15 @@ impl Order {
         let patient = me.id_of(&self.patient)?;
         let order = evidence::shared(&self.evidence)?;
         let listed = filed(me, &patient, Some(&order)).await?;
+        let named = whole_ids(&listed, &self.records)?;
         let hold_of = |id: &Id| listed.iter().find(|it| it.record.id == *id)?.hold.clone();
         // A regulator cannot list records before they are held.
         let is_regulator = me.user.role.as_deref() == Some(Role::Regulator.as_str());
-        let chosen = match is_regulator && !self.records.is_empty() {
-            true => self.records.iter().map(|id| (id.clone(), hold_of(id))).collect(),
-            false => chosen(listed, &self.records)?
-                .into_iter()
-                .map(|it| (it.record.id, it.hold))
-                .collect(),
+        let chosen = match is_regulator && !named.is_empty() {
+            true => named.iter().map(|id| (id.clone(), hold_of(id))).collect(),
+            false => {
+                chosen(listed, &named)?.into_iter().map(|it| (it.record.id, it.hold)).collect()
+            }
         };
         Ok((order, chosen))
     }

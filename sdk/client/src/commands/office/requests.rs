@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use carecord_health::error::HELD;
 use carecord_health::ids::Id;
+use carecord_health::model::Record;
 use carecord_health::office::{Ground, NewOfficeRequest, OfficeRequest};
 use carecord_health::records::FiledRecord;
 use carecord_sdk::fhir::read::Document;
@@ -14,10 +15,10 @@ use clap::Args;
 use serde_json::json;
 
 use super::evidence;
-use super::lists::{GAINING_CUSTODY, chosen, filed, state};
+use super::lists::{GAINING_CUSTODY, chosen, filed, state, whole_ids};
 use super::package::Package;
 use crate::codes::Code;
-use crate::commands::acting::{Acting, spelt};
+use crate::commands::acting::Acting;
 use crate::commands::key::NO_KEY;
 use crate::commands::record::files;
 use crate::error::{Exit, Failure, Missing, Outcome};
@@ -31,8 +32,8 @@ pub(super) struct Stated {
     #[arg(long, value_name = "FILE")]
     evidence: PathBuf,
     /// Only this record; may be repeated. Default: all that your hospital wrote.
-    #[arg(long = "record", value_name = "ID", value_parser = spelt::<Id>)]
-    records: Vec<Id>,
+    #[arg(long = "record", value_name = "ID")]
+    records: Vec<String>,
 }
 
 #[derive(Debug, Args)]
@@ -51,9 +52,9 @@ pub(super) struct Disclosed {
 pub(super) struct Corrected {
     /// The patient: a user name or an id.
     patient: String,
-    /// Id of the record.
-    #[arg(long, value_name = "ID", value_parser = spelt::<Id>)]
-    record: Id,
+    /// Id of the record, or a unique prefix of it.
+    #[arg(long, value_name = "ID")]
+    record: String,
     /// The corrected content. Both officers must use the same file.
     #[arg(long)]
     file: PathBuf,
@@ -71,7 +72,9 @@ impl Stated {
     async fn sign(&self, me: &Acting, ground: Ground) -> Outcome<Approved> {
         let (patient, hash) = (me.id_of(&self.patient)?, evidence::read(&self.evidence)?);
         let keys = me.ask(async |it| it.records_keys().await).await?;
-        let records = self.covered(me, &patient, ground).await?;
+        let all = filed(me, &patient, None).await?;
+        let named = whole_ids(&all, &self.records)?;
+        let records = Self::covered(all, &named, ground)?;
         // A signature under a correction must not count against a later version.
         let version = records
             .first()
@@ -85,7 +88,7 @@ impl Stated {
             patient,
             ground,
             reason: evidence::commitment(&salt, &hash),
-            records: self.records.clone(),
+            records: named,
         };
         let request = me.change(async |it| it.call(calls::office::sign(&terms)).await).await?;
         if !request.is_approved() {
@@ -94,18 +97,16 @@ impl Stated {
         Ok(Approved { keys, request, salt, records })
     }
 
-    async fn covered(
-        &self,
-        me: &Acting,
-        patient: &Id,
+    fn covered(
+        mut all: Vec<FiledRecord>,
+        named: &[Id],
         ground: Ground,
     ) -> Outcome<Vec<FiledRecord>> {
-        let mut all = filed(me, patient, None).await?;
         all.retain(|it| {
             it.written.iter().any(|number| ground.is_disclosure() || *number == it.record.version)
         });
-        all.retain(|it| !it.withdrawn || self.records.contains(&it.record.id));
-        let all = chosen(all, &self.records)?;
+        all.retain(|it| !it.withdrawn || named.contains(&it.record.id));
+        let all = chosen(all, named)?;
         if let Some(misfiled) = all.iter().find(|it| it.withdrawn && ground != Ground::CourtOrder) {
             let cause = format!(
                 "record {} is withdrawn, and opens only for a court order",
@@ -181,9 +182,13 @@ pub(super) async fn correct(
 ) -> Outcome<()> {
     let mut content = Vec::new();
     files::content(&file)?.read_to_end(&mut content).map_err(|it| Failure::file(&file, &it))?;
-    let stated = Stated { patient, evidence: file, records: vec![record.clone()] };
+    let stated = Stated { patient, evidence: file, records: vec![record] };
     let approved = stated.sign(me, Ground::Correction).await?;
-    for current in approved.open(me, &record).await? {
+    let [FiledRecord { record: Record { id: record, .. }, .. }] = approved.records.as_slice()
+    else {
+        unreachable!("one record was named, and a request covers only those that were");
+    };
+    for current in approved.open(me, record).await? {
         // Once it is replaced, nobody but the office can open this version.
         if !current.is_in_custody() {
             let cause = "the record is not in custody, so a correction would make its present text unreadable";

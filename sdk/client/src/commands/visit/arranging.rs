@@ -125,9 +125,9 @@ pub(in crate::commands) struct Pick {
     /// Id of the request, as `visit waiting` shows it.
     #[arg(long)]
     request: Option<String>,
-    /// Id of your slot, as `visit offer` printed it.
-    #[arg(long, value_parser = spelt::<Id>)]
-    slot: Id,
+    /// Id of your slot, as `visit offer` printed it, or a unique prefix of it.
+    #[arg(long)]
+    slot: String,
     /// Reason for picking out of order: continuity, expertise, asked-for or logistics.
     #[arg(long, value_parser = spelt::<PickReason>)]
     because: Option<PickReason>,
@@ -253,8 +253,11 @@ pub(super) async fn waiting(me: &Acting, pool: Pool) -> Outcome<()> {
 
 pub(super) async fn pick(me: &Acting, step: Pick) -> Outcome<()> {
     let specialty = step.pool.specialty;
+    let sought = Sought::new("free slot of yours", "visit offer");
+    let free = async |person: &Person| person.free_slots(me.own_id()).await;
+    let slot = me.whole_id((sought, &step.slot), free, |free| &free.slot.id).await?;
     let in_its_pool = async |person: &Person| {
-        person.for_object("slot", step.slot.as_str()).await?.open_requests(specialty).await
+        person.for_object("slot", slot.as_str()).await?.open_requests(specialty).await
     };
     let waiting = me.ask(in_its_pool).await?;
     let request = meant(
@@ -263,8 +266,7 @@ pub(super) async fn pick(me: &Acting, step: Pick) -> Outcome<()> {
         |it| it.id.to_string(),
         step.request.as_deref(),
     )?;
-    let pick =
-        async |person: &Person| person.pick_request(&request.id, &step.slot, step.because).await;
+    let pick = async |person: &Person| person.pick_request(&request.id, &slot, step.because).await;
     let visit = me.change(pick).await?;
     me.show("visit", &visit);
     Ok(())
