@@ -63,6 +63,11 @@ impl<'a> Reading<'a> {
             }
             Value::Null => {}
             Value::Array(items) if items.is_empty() => {}
+            Value::Array(items) if items.iter().any(Value::is_object) => {
+                for item in items {
+                    lines.push((path.to_owned(), self.text(path, item)));
+                }
+            }
             value => lines.push((path.to_owned(), self.text(path, value))),
         }
     }
@@ -78,6 +83,12 @@ impl<'a> Reading<'a> {
             }
             Value::Array(items) => {
                 items.iter().map(|item| self.text(path, item)).collect::<Vec<_>>().join(", ")
+            }
+            Value::Object(_) => {
+                let mut fields = Vec::new();
+                self.fields("", value, &mut fields);
+                Vec::from_iter(fields.iter().map(|(name, text)| format!("{name} {text}")))
+                    .join(", ")
             }
             other => {
                 other.as_i64().map_or_else(|| other.to_string(), |n| number(self.what, path, n))
@@ -108,5 +119,15 @@ mod tests {
         assert_eq!(number("claims", "/submitted", 1_500_000_000), "2017-07-14T02:40:00Z");
         assert_eq!(number("grant", "from", 86_400), "1970-01-02T00:00:00Z");
         assert_eq!(number("enrolment", "from", 1), "1970-01-02");
+    }
+
+    #[test]
+    fn each_object_of_a_list_is_a_line_with_dates_and_no_json() {
+        let request = serde_json::json!({"periods": [{"end": 120, "start": 60}, {"start": 180}]});
+        assert_eq!(
+            Reading::of("request", Names::default()).card(&request),
+            "periods  end 1970-01-01T00:02:00Z, start 1970-01-01T00:01:00Z\n\
+             periods  start 1970-01-01T00:03:00Z"
+        );
     }
 }

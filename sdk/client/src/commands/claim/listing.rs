@@ -109,7 +109,7 @@ fn summary_table(me: &Acting, claims: &[Located]) -> String {
             entry.state.as_str().to_owned(),
             names.of(&entry.claim.patient),
             names.of(&entry.claim.practitioner),
-            entry.claim.insurer.to_string(),
+            names.of_organisation(entry.claim.insurer.as_str()),
             cell(flags(entry)),
             date(calendar::day(entry.claim.submitted)),
             cell(payment(entry)),

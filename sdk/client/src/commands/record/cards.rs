@@ -143,7 +143,7 @@ fn listed(
         ]
     };
     let title = if cards.is_empty() { "" } else { "TITLE" };
-    table(["RECORD", "PATIENT", "BY", "WHEN", "BYTES", "", title], records.iter().map(row))
+    table(["RECORD", "PATIENT", "BY", "WHEN", "STORED BYTES", "", title], records.iter().map(row))
 }
 
 /// Why only its patient can open a record; nothing if others may.
