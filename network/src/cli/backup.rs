@@ -115,6 +115,7 @@ impl Backup {
                     output.note("this backup contains no block of a peer's ledger");
                 }
                 show(output, &Listed { folder, manifest });
+                output.text("the backup is intact");
             }
             Self::Resume(folder) => resume(output, &folder)?,
             Self::Restore { from, to, passphrase_file: Some(path), sign_out_devices } => {

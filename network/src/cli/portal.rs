@@ -22,8 +22,7 @@ use crate::{chain, people};
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Portal {
-    /// Start the demo network with synthetic patients and a portal, and print a sign-in link for each role. Run it again
-    /// for new links.
+    /// Start the demo network with synthetic patients and a portal, and print the address at which you can try each role.
     Demo(demo::Demo),
     /// Add a portal to an organisation and start it. `network up` and `network down` then start and stop it too.
     Add(Add),

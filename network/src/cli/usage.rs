@@ -8,6 +8,26 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Arg, ArgMatches, Command};
 
 const PATIENT_OPTION: &str = "--patient";
+const LOGS: &str = "each node writes logs/NODE.log in the network directory, and `carecord audit list` shows who has accessed records";
+/// Words that people try in a group of commands, and what it is called here. The parser only finds similar spellings.
+const OTHER_WORDS: [(&str, &[&str], &str); 8] = [
+    ("carecord", &["log", "logs"], LOGS),
+    ("network", &["log", "logs"], LOGS),
+    (
+        "network",
+        &["start", "restart"],
+        "`carecord network up --detach` starts a network, and `carecord network demo` creates one to try",
+    ),
+    ("network", &["stop"], "`carecord network down` stops a network, and keeps its data"),
+    (
+        "network",
+        &["delete", "destroy", "rm"],
+        "`carecord network remove` stops a network, and deletes its data",
+    ),
+    ("carecord", &["appointment", "appointments"], "appointments are under `carecord visit`"),
+    ("visit", &["book"], "a patient asks for a time with `carecord visit request`"),
+    ("money", &["transfer"], "`carecord money send` moves money to another account"),
+];
 
 /// Parses `line`, whose first word is the program. `root` is called again only after a mistake.
 pub(super) fn parse(root: fn() -> Command, line: &[OsString]) -> Result<ArgMatches, clap::Error> {
@@ -22,7 +42,7 @@ pub(super) fn parse(root: fn() -> Command, line: &[OsString]) -> Result<ArgMatch
         return parse(root, &line);
     }
     drop_hidden_suggestions(&mut error, command);
-    if let Some(tip) = tip(&error) {
+    if let Some(tip) = tip(&error, command) {
         // A similar name would only mislead.
         error.remove(ContextKind::SuggestedArg);
         error.remove(ContextKind::SuggestedSubcommand);
@@ -78,24 +98,28 @@ fn with_patient_as_argument(
 }
 
 /// Advice for what other programs would have accepted.
-fn tip(error: &clap::Error) -> Option<&'static str> {
+fn tip(error: &clap::Error, command: &Command) -> Option<&'static str> {
     let typed = |kind| error.get(kind).map(ToString::to_string).unwrap_or_default();
     let is_bad_number = error.source().is_some_and(|cause| cause.is::<ParseIntError>());
     match error.kind() {
         ErrorKind::ValueValidation if is_bad_number => {
-            Some("give a whole number without a unit. Money is in minor units, so 0.60 is 60")
+            Some(if typed(ContextKind::InvalidValue).contains(['.', ',']) {
+                "give a whole number. Money is in minor units, so 0.60 is 60"
+            } else {
+                "give a whole number without a unit, such as 7"
+            })
         }
         ErrorKind::UnknownArgument => match typed(ContextKind::InvalidArg).as_str() {
             "--json" | "--format" => Some("for JSON, use -o json"),
             "--out" => Some("this command prints its result, so save it with > FILE"),
             _ => None,
         },
-        ErrorKind::InvalidSubcommand
-            if ["log", "logs"].contains(&typed(ContextKind::InvalidSubcommand).as_str()) =>
-        {
-            Some(
-                "each node writes logs/NODE.log in the network directory, and `carecord audit list` shows who has accessed records",
-            )
+        ErrorKind::InvalidSubcommand => {
+            let word = typed(ContextKind::InvalidSubcommand);
+            let found = OTHER_WORDS.iter().find(|(group, words, _)| {
+                *group == command.get_name() && words.contains(&word.as_str())
+            });
+            found.map(|(_, _, tip)| *tip)
         }
         _ => None,
     }
@@ -163,6 +187,8 @@ mod tests {
             ("carecord record list --as a --json", "-o json"),
             ("carecord audit export --as a --out a.json", "> FILE"),
             ("carecord consent grant --to b --days 7d --as a", "a whole number"),
+            ("carecord network start", "network up --detach"),
+            ("carecord visit book", "visit request"),
             ("carecord logs", "logs/NODE.log"),
             ("carecord network logs", "logs/NODE.log"),
         ] {

@@ -208,7 +208,7 @@ fn remove_keeps_other_files_in_a_directory_that_holds_no_whole_network() {
     fs::remove_dir(&marker).unwrap();
     fs::write(&marker, "a list of things to do").unwrap();
     assert!(network.attempt("network remove").unwrap_err().contains("CR-NET-018"));
-    assert!(network.attempt("network init --demo").unwrap_err().contains("is not empty"));
+    assert!(network.attempt("network init").unwrap_err().contains("is not empty"));
     assert!(dir.join("users").exists());
 
     fs::write(&marker, "").unwrap();

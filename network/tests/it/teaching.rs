@@ -196,3 +196,13 @@ fn a_prefix_selects_a_slot_and_a_device_link() {
     let ended = network.run(&format!("monitor unlink {} --as alice", prefix(&link)));
     assert_eq!(ended["ended"], link);
 }
+
+#[test]
+fn a_command_that_is_typed_inside_the_network_directory_is_told_its_path() {
+    let network = Running::unmade();
+    network.run("network init");
+    let mut status = network.program(env!("CARGO_BIN_EXE_carecord"));
+    status.args(["network", "status"]).env_remove("CARECORD_DIR").current_dir(network.dir());
+    let said = String::from_utf8(status.output().unwrap().stderr).unwrap();
+    assert!(said.contains(&format!("add --dir {}\n", network.dir())), "{said}");
+}

@@ -240,13 +240,21 @@ impl NetworkDir {
         self.network_file().exists()
     }
 
+    fn absent(&self) -> Failure {
+        let failure = Failure::new(Code::NoNetwork, "there is no network in this directory")
+            .at(self.root.display());
+        // The default directory is relative, so it is not found from inside the network.
+        match self.root.ancestors().find(|above| above.join(FILE).exists()) {
+            Some(above) => failure.hint(format!("there is one above it, so add --dir {}", above.display())),
+            None => failure.hint("name the network directory with --dir or CARECORD_DIR, or create a network here with `carecord network demo` or `carecord network up --topology FILE`"),
+        }
+    }
+
     /// Reads `network.json`.
     pub fn read(&self) -> Outcome<NetworkFile> {
         let path = self.network_file();
         let text = std::fs::read(&path).map_err(|error| match error.kind() {
-            std::io::ErrorKind::NotFound => Failure::new(Code::NoNetwork, "there is no network in this directory")
-                .at(self.root.display())
-                .hint("name the network directory with --dir or CARECORD_DIR, or create a network here with `carecord network demo` or `carecord network up --topology FILE`"),
+            std::io::ErrorKind::NotFound => self.absent(),
             _ => Failure::file(&path, &error),
         })?;
         carecord_msp::keystore::pkcs11::remember_rejections_in(&self.root);

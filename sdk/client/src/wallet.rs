@@ -45,6 +45,7 @@ const INSURER: &str = "insurer";
 
 /// Names for ids, as far as this folder knows them; the ledger has none.
 #[derive(Debug, Clone)]
+#[cfg_attr(test, derive(Default))]
 pub struct Names {
     people: BTreeMap<Id, String>,
     /// By MSP id.

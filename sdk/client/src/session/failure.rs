@@ -64,8 +64,8 @@ const COMMANDS: [(&str, &str); 18] = [
         "ask the patient for consent (`carecord consent grant` to read, `carecord consent allow-writing` to add records): both",
     ),
     (
-        "ask for the balance, fold waiting credits with token:Compact,",
-        "check `carecord money balance`,",
+        "ask for the balance, fold waiting credits with token:Compact, or move less",
+        "check `carecord money balance`. Use a smaller amount, or have somebody run `carecord money send` to this account",
     ),
     ("call governance:AttestGoal", "attest the goal"),
     ("first submit moves:Interrupt on the main channel", "see `carecord home cancel-move`"),
