@@ -112,6 +112,9 @@ fn tip(error: &clap::Error, command: &Command) -> Option<&'static str> {
         ErrorKind::UnknownArgument => match typed(ContextKind::InvalidArg).as_str() {
             "--json" | "--format" => Some("for JSON, use -o json"),
             "--out" => Some("this command prints its result, so save it with > FILE"),
+            word if !word.starts_with('-') => {
+                Some("a value needs its option before it, and quotes around it if it has spaces")
+            }
             _ => None,
         },
         ErrorKind::InvalidSubcommand => {
@@ -187,6 +190,7 @@ mod tests {
             ("carecord record list --as a --json", "-o json"),
             ("carecord audit export --as a --out a.json", "> FILE"),
             ("carecord consent grant --to b --days 7d --as a", "a whole number"),
+            ("carecord record add a.txt --title Blood count --as a", "quotes"),
             ("carecord network start", "network up --detach"),
             ("carecord visit book", "visit request"),
             ("carecord logs", "logs/NODE.log"),

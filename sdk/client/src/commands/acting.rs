@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use carecord_health::ids::Id;
+use carecord_health::token::Amount;
 use carecord_health::vocabulary::Role;
 use carecord_sdk::health::Person;
 use carecord_sdk::{Contract, Error};
@@ -193,6 +194,11 @@ pub(super) fn spelt<T: DeserializeOwned>(text: &str) -> Result<T, String> {
     serde_json::from_value(Value::String(text.to_owned())).map_err(|error| error.to_string())
 }
 
+/// An amount of money as the command line has it.
+pub(super) fn minor_units(text: &str) -> Result<Amount, &'static str> {
+    spelt(text).map_err(|_| "expected a whole number of minor units, such as 1050 for 10.50")
+}
+
 fn json(thing: &impl Serialize) -> Value {
     serde_json::to_value(thing).expect("results are plain data and always have a JSON form")
 }
@@ -203,9 +209,10 @@ mod tests {
 
     #[test]
     fn words_of_a_vocabulary_are_read_and_others_are_refused_with_the_list() {
-        use carecord_health::token::{Amount, Currency};
+        use carecord_health::token::Currency;
         assert_eq!(spelt::<Currency>("CARE"), Ok(Currency::Care));
-        assert_eq!(spelt::<Amount>("17"), Ok(Amount(17)));
+        assert_eq!(minor_units("17"), Ok(Amount(17)));
+        assert!(minor_units("10.50").unwrap_err().contains("1050"));
         assert!(spelt::<Currency>("care").unwrap_err().contains("`CARE`"));
     }
 }

@@ -81,7 +81,7 @@ pub(super) struct Opened {
     /// Open only a record of this patient. Needed if two channels have a record with this id.
     #[arg(long)]
     patient: Option<String>,
-    /// File to write the record to.
+    /// File to write the record to. It is replaced if it exists.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }

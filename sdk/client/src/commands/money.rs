@@ -11,7 +11,7 @@ use clap::{Args, Subcommand};
 use serde::{Deserialize, Serialize};
 
 use crate::codes::Code;
-use crate::commands::acting::{Acting, By, Nothing, spelt};
+use crate::commands::acting::{Acting, By, Nothing, minor_units, spelt};
 use crate::error::{Failure, Outcome};
 use crate::output::Output;
 use crate::session::from_sdk;
@@ -59,7 +59,7 @@ pub(super) struct In {
 #[derive(Debug, Args)]
 pub(super) struct Send {
     /// Amount, in minor units.
-    #[arg(value_parser = spelt::<Amount>)]
+    #[arg(value_parser = minor_units)]
     amount: Amount,
     /// The recipient: a user name or an id.
     #[arg(long)]
@@ -78,14 +78,14 @@ pub(super) struct Move {
 #[derive(Debug, Args)]
 pub(super) struct Burn {
     /// Amount, in minor units.
-    #[arg(value_parser = spelt::<Amount>)]
+    #[arg(value_parser = minor_units)]
     amount: Amount,
 }
 
 #[derive(Debug, Args)]
 pub(super) struct Begin {
     /// Maximum total supply of each currency, in minor units.
-    #[arg(long, default_value = "1000000000", value_parser = spelt::<Amount>)]
+    #[arg(long, default_value = "1000000000", value_parser = minor_units)]
     cap: Amount,
     /// File to write the proposal to, for the second organisation.
     #[arg(long, value_name = "FILE")]

@@ -41,7 +41,7 @@ pub struct Record {
 enum Command {
     /// Encrypt a file and store it as a record. After an interruption, the same command finishes that record.
     Add(adding::Add),
-    /// Fetch and decrypt a record. The attempt is written to the audit log, whether it is permitted or denied.
+    /// Fetch and decrypt a record. Each attempt on a record is written to the audit log, whether it is permitted or denied.
     Open {
         #[command(flatten)]
         caller: Caller,
@@ -52,7 +52,7 @@ enum Command {
         /// The record's patient. Needed only if patients on two channels have a record with this id.
         #[arg(long, requires = "record")]
         patient: Option<String>,
-        /// File to write the record to. Default: standard output.
+        /// File to write the record to. It is replaced if it exists. Default: standard output.
         #[arg(long, value_name = "FILE")]
         out: Option<PathBuf>,
     },
@@ -164,7 +164,11 @@ async fn open(
     };
     let tx_id = match out.filter(|path| *path != Path::new(files::STANDARD_STREAM)) {
         Some(path) => {
+            let is_replaced = path.is_file();
             let (bytes, tx_id) = files::open(person, (&id, purpose), path).await?;
+            if is_replaced {
+                output.note("the file existed, and was replaced");
+            }
             let value = json!({
                 "schema": "carecord.access/v1", "record": id, "tx_id": tx_id,
                 "bytes": bytes, "out": path,

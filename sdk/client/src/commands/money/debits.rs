@@ -80,7 +80,10 @@ async fn submit(me: &Acting, attempt: &Attempt, to: Option<&Id>, amount: Amount)
 fn lacking(me: &Acting, failure: Failure) -> Failure {
     let mut circles = me.session.file().circles(&me.channel, &me.user.organisation);
     match failure.is(FUNDS) && circles.next().is_some() {
-        true => failure.hint("a balance in a circle can be spent only there: add -C with its channel from `carecord circle list`"),
+        true => {
+            let general = failure.what_to_do();
+            failure.hint(format!("{general}. A balance in a circle can be spent only there: add -C with its channel from `carecord circle list`"))
+        }
         false => failure,
     }
 }

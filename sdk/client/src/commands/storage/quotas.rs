@@ -11,7 +11,7 @@ use clap::Args;
 use serde_json::{Value, json};
 
 use crate::clock::now_unix_s;
-use crate::commands::acting::{Acting, Nothing, Sought, Thing, meant, spelt};
+use crate::commands::acting::{Acting, Nothing, Sought, Thing, meant, minor_units};
 use crate::commands::journal::Attempt;
 use crate::error::Outcome;
 use crate::session::from_sdk;
@@ -25,7 +25,7 @@ pub(super) struct Buy {
     #[arg(long)]
     days: u32,
     /// Deposit from which the rent is paid, in minor units of CARE. It is locked until 7 days after the quota ends.
-    #[arg(long, value_parser = spelt::<Amount>)]
+    #[arg(long, value_parser = minor_units)]
     deposit: Amount,
 }
 

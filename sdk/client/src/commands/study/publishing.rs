@@ -11,7 +11,7 @@ use clap::Args;
 use super::sheet::{Sheet, hash};
 use super::{DAY_S, read};
 use crate::clock::now_unix_s;
-use crate::commands::acting::{Acting, spelt};
+use crate::commands::acting::{Acting, minor_units, spelt};
 use crate::error::{Failure, Outcome};
 use crate::session::from_sdk;
 
@@ -32,7 +32,7 @@ pub(super) struct Publish {
     #[arg(long, value_name = "ORGANISATION")]
     ethics: String,
     /// Reward for each participant, in minor units.
-    #[arg(long, value_parser = spelt::<Amount>)]
+    #[arg(long, value_parser = minor_units)]
     reward: Amount,
     /// Currency: CARE, or CREDIT, which is not transferable.
     #[arg(long, default_value = "CARE", value_parser = spelt::<Currency>)]

@@ -14,7 +14,7 @@ use super::{visits, which};
 use crate::clock::moment;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
-use crate::commands::acting::{Acting, Sought, Thing, meant, spelt};
+use crate::commands::acting::{Acting, Sought, Thing, meant, minor_units};
 use crate::error::{Failure, Missing, Outcome};
 use crate::session::from_sdk;
 
@@ -36,7 +36,7 @@ pub(in crate::commands) struct Confirm {
     #[command(flatten)]
     visit: Thing,
     /// Deposit, in minor units of CARE. Default: the price of the slot.
-    #[arg(long, value_parser = spelt::<Amount>)]
+    #[arg(long, value_parser = minor_units)]
     deposit: Option<Amount>,
 }
 
@@ -45,7 +45,7 @@ pub(in crate::commands) struct Extras {
     #[command(flatten)]
     visit: Thing,
     /// Charges in addition to the time, in minor units of CARE.
-    #[arg(long, default_value = "0", value_parser = spelt::<Amount>)]
+    #[arg(long, default_value = "0", value_parser = minor_units)]
     extras: Amount,
 }
 
