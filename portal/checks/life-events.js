@@ -21,6 +21,14 @@ const BLOCKS = blocksOf(
     .replace("proof.txt --as registrar-b", "proof.txt --as registrar-insurer")
     .replace("## Review emergency accesses", () => `\`\`\`sh\n${REVIEW}\`\`\``),
 );
+/** The guide begins on the demo network, which has these people. This check needs other witnesses, so it makes its own. */
+const DEMO_PEOPLE = `
+for person in alice doctor-a; do carecord identity register $person; done
+for officer in officer-1 officer-2; do
+  carecord identity register $officer --organisation HospitalA --role auditor
+  carecord office appoint $officer --as registrar-a
+  carecord office appoint $officer --as registrar-b
+done`;
 
 await check(async (stage) => {
   const { net } = stage;
@@ -32,6 +40,7 @@ await check(async (stage) => {
   const shell = async (script) =>
     (await promisify(execFile)("bash", ["-eo", "pipefail", "-c", script], { cwd: net.root, env })).stdout;
   await net.run("home", "create", "HospitalA", "--witness", "Insurer,Research");
+  await shell(DEMO_PEOPLE);
   for (const block of BLOCKS) {
     const refusal = /^# refused: (\S+)/.exec(block)?.[1];
     await (refusal ? assert.rejects(shell(block), ({ stderr }) => stderr.includes(refusal)) : shell(block));
