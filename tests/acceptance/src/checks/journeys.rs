@@ -2,14 +2,17 @@
 
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
+use carecord::topology::DEMO_WITH_HOMES;
 
 use crate::document::Document;
-use crate::trial::{DEMO, Trial};
+use crate::trial::Trial;
 use crate::{Check, Context, Finding};
 
 /// Pages of `docs/guides`; each starts from a new demo network.
 const GUIDES: [&str; 7] =
     ["patient", "clinician", "visits", "insurer", "researcher", "auditor", "records-office"];
+/// On a network that already runs, this adds what the guides assume.
+const REGISTER_PEOPLE: &str = "carecord network demo --timeout 300";
 /// How a block begins that must be refused.
 const REFUSED: &str = "# refused: ";
 /// How a command of ours begins in the document.
@@ -27,9 +30,10 @@ async fn journeys(context: &Context) -> Outcome<Finding> {
     for guide in GUIDES {
         let path = format!("docs/guides/{guide}.md");
         let document = Document::read(&path)?;
-        let trial = Trial::up(context, &format!("journeys-{guide}"), DEMO).await?;
+        let trial = Trial::up(context, &format!("journeys-{guide}"), DEMO_WITH_HOMES).await?;
         let folder = context.work.join(guide);
         std::fs::create_dir_all(&folder).map_err(|error| Failure::file(&folder, &error))?;
+        document.run(REGISTER_PEOPLE, &context.binary, &folder, trial.dir()).await?;
         for block in document.blocks() {
             let done = document.run(block, &context.binary, &folder, trial.dir()).await;
             refused += usize::from(was_refused(&path, block, done.map(drop))?);

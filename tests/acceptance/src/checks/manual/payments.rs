@@ -12,6 +12,10 @@ use crate::{Context, Finding};
 
 const GUIDE: &str = "docs/guides/payments.md";
 const SCRIPTS: &str = "tests/acceptance/checks/payments";
+/// A failed provider is replaced by one of a fourth organisation, and the demo's home channels have only three.
+const NETWORK_WITHOUT_HOMES: &str = "export CARECORD_DIR=$__home/network
+carecord network up --demo --detach --timeout 300
+for person in alice doctor-a insurer-clerk; do carecord identity register $person; done";
 
 pub(super) async fn run(context: &Context, check: &str) -> Outcome<Finding> {
     let mut shell = Shell::new(context, &sources(), check, true)?;
@@ -48,7 +52,11 @@ async fn run_script(shell: &mut Shell, check: &str) -> Outcome<()> {
     for (name, path) in clock::install(&shell.directory(), 0).map_err(short)? {
         shell.succeed(&format!("export {name}='{}'", path.display())).await?;
     }
-    shell.start_network().await?;
+    if check == "storage-rent" {
+        shell.succeed(NETWORK_WITHOUT_HOMES).await?;
+    } else {
+        shell.start_network().await?;
+    }
     for name in ["common", check] {
         let script = read_text(&sources().join(SCRIPTS).join(format!("{name}.sh")))?;
         for section in script.split("\n##") {
