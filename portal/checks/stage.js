@@ -113,6 +113,7 @@ export class Stage {
     await context.addInitScript(stopwatch);
     await context.addInitScript(agreeing);
     const visitor = await this.tab(context);
+    this.last = visitor;
     await visitor.page.goto(user ? (await this.net.run("portal", "open", "--as", user)).link : this.net.url);
     await visitor.page.locator(user ? "header nav" : "h1").waitFor();
     return visitor.settled();

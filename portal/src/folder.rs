@@ -1,12 +1,14 @@
 //! The network's folder as the portal sees it: it follows what commands change there.
 
 use std::collections::BTreeMap;
+use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Instant;
 
 use carecord_client::error::Outcome;
 use carecord_client::session::Session;
+use carecord_client::state::NetworkDir;
 use carecord_sdk::Gateway;
 use parking_lot::Mutex;
 
@@ -16,7 +18,31 @@ use crate::limits::FOLDER_AGE;
 
 pub(crate) struct Folder {
     config: Config,
-    seen: Mutex<(Instant, Arc<View>)>,
+    dir: NetworkDir,
+    seen: Mutex<Seen>,
+}
+
+/// The result of the last look at the directory.
+struct Seen {
+    at: Instant,
+    version: Option<Version>,
+    view: Arc<View>,
+}
+
+/// Tells one `network.json` from its replacement, without reading it.
+#[derive(PartialEq)]
+struct Version {
+    inode: u64,
+    length: u64,
+    changed: (i64, i64),
+}
+
+impl Version {
+    fn of(dir: &NetworkDir) -> Option<Self> {
+        let file = dir.network_file().metadata().ok()?;
+        let changed = (file.ctime(), file.ctime_nsec());
+        Some(Self { inode: file.ino(), length: file.len(), changed })
+    }
 }
 
 /// The folder at one time.
@@ -38,27 +64,34 @@ pub(crate) struct Peer {
 
 impl Folder {
     pub(crate) fn open(dir: &Path, config: &Config) -> Outcome<Self> {
-        let view = Arc::new(View::of(Session::open(dir)?, config)?);
-        Ok(Self { config: config.clone(), seen: Mutex::new((Instant::now(), view)) })
+        let dir = NetworkDir::new(dir)?;
+        let version = Version::of(&dir);
+        let view = Arc::new(View::of(Session::open(dir.root())?, config)?);
+        let seen = Mutex::new(Seen { at: Instant::now(), version, view });
+        Ok(Self { config: config.clone(), dir, seen })
     }
 
-    /// While the folder cannot be read, the last view serves.
+    /// It has every user whose registration has returned. While the folder cannot be read, the last view serves.
     pub(crate) fn view(&self) -> Arc<View> {
-        let (looked, view) = &mut *self.seen.lock();
-        if looked.elapsed() > FOLDER_AGE {
-            *looked = Instant::now();
-            match self.changed(view) {
-                Ok(changed) => changed.into_iter().for_each(|new| *view = Arc::new(new)),
+        let mut seen = self.seen.lock();
+        // The version is taken before the file is read, so that a change in between is noticed next time.
+        let version = Version::of(&self.dir);
+        if version != seen.version || seen.at.elapsed() > FOLDER_AGE {
+            seen.at = Instant::now();
+            seen.version = version;
+            match self.changed(&seen.view) {
+                Ok(Some(view)) => seen.view = Arc::new(view),
+                Ok(None) => {}
                 Err(failure) => {
                     tracing::warn!(cause = failure.cause(), "the folder cannot be read")
                 }
             }
         }
-        Arc::clone(view)
+        Arc::clone(&seen.view)
     }
 
     fn changed(&self, view: &View) -> Outcome<Option<View>> {
-        let session = Session::open(view.session.dir().root())?;
+        let session = Session::open(self.dir.root())?;
         (session.file() != view.session.file()).then(|| View::of(session, &self.config)).transpose()
     }
 }

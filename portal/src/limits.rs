@@ -65,7 +65,7 @@ pub(crate) const TEMPORARY_DEVICE_SECONDS: u64 = 20 * 60;
 pub(crate) const CACHED_DEVICE_LISTS: usize = 4_096;
 /// How long a link of `carecord portal open` serves.
 pub(crate) const HANDOVER: Duration = Duration::from_secs(300);
-/// How old the portal's idea of the network's folder may be.
+/// How old the portal's copy of a host's channel configurations may be. A new `network.json` is read at once.
 pub(crate) const FOLDER_AGE: Duration = Duration::from_secs(1);
 /// How often a standby portal tries to lock the shared directory.
 pub(crate) const STANDBY_POLL: Duration = Duration::from_millis(100);

@@ -5,7 +5,6 @@ import { readdirSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSyn
 import { after, before, test } from "node:test";
 import { all, Portal, randomId, spkiOf, textOf, utf8 } from "../../sdk/javascript/src/index.js";
 import { fromFolder } from "../../sdk/javascript/src/node/index.js";
-import { pause } from "../../sdk/javascript/src/wire/patience.js";
 import { network } from "../../sdk/javascript/test/network.js";
 import { ehr, patient, result } from "../../sdk/systems/test/ehr.js";
 import { ndjson, VISIT } from "../../sdk/systems/test/scene.js";
@@ -44,8 +43,6 @@ async function user(name, at = portal) {
 async function newUser(role) {
   const name = `${role}-${++count}`;
   await net.run("identity", "register", name, "--organisation", "HospitalA", "--role", role);
-  // The portal reads the network directory once a second.
-  await pause(1100);
   return user(name);
 }
 

@@ -1,11 +1,6 @@
 // Synthetic patients and doctors for the stories about visits and messages.
 
-import assert from "node:assert/strict";
-import { setTimeout } from "node:timers/promises";
-import { Portal, spkiOf } from "../../../sdk/javascript/src/index.js";
-import { newUser, userOf } from "../people.js";
-
-const LISTING_TIMEOUT_MS = 30_000;
+import { newUser } from "../people.js";
 
 /** A new user: their SDK client, and `open`, which signs them in on another device. */
 async function user(stage, login, organisation, role) {
@@ -25,23 +20,10 @@ export async function newPatient(stage, name) {
   return patient;
 }
 
-/** The portal reads its network directory at most once a second, and a page looks each name up only once. */
-async function waitUntilListed(stage, { id, login }) {
-  const portal = await Portal.at(stage.net.url);
-  const { certificate, key } = (await userOf(stage, "registrar-a")).gateway.identity;
-  const staff = async () => (await portal.ask("directory", {}, { spki: spkiOf(certificate), key })).staff;
-  const end = Date.now() + LISTING_TIMEOUT_MS;
-  while (!(await staff()).some((it) => it.id === id)) {
-    assert.ok(Date.now() < end, `the portal does not list ${login}`);
-    await setTimeout(200);
-  }
-}
-
 /** By default of another hospital than the patients. */
 export async function newDoctor(stage, hospital = "B") {
   const doctor = await user(stage, unique("doctor"), `Hospital${hospital}`, "practitioner");
   await stage.net.run("visit", "qualify", doctor.login, "dermatology", "--as", `registrar-${hospital.toLowerCase()}`);
-  await waitUntilListed(stage, doctor);
   return doctor;
 }
 
