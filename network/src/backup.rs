@@ -45,7 +45,7 @@ use draft::Draft;
 use manifest::MANIFEST;
 
 pub(crate) use draft::abandoned;
-pub(crate) use host::{ARCHIVE, PARTS, back_up_host, check_passphrase};
+pub(crate) use host::{ARCHIVE, back_up_host, check_passphrase};
 pub use host::{HOST, create_host};
 pub use manifest::{Chain, Manifest, Stored, verify};
 pub use restore::{Restored, restore, restore_host};

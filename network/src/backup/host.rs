@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use super::archive::{Archive, NETWORK_FILE};
+use super::archive::Archive;
 use super::collect::Collector;
 use super::{CUSTODIAN_KEY, DATA, Job, Listed, pieces, sources};
 use crate::codes::Code;
@@ -16,21 +16,6 @@ pub const HOST: &str = "host";
 pub(crate) const ARCHIVE: &str = "host.sealed";
 /// Each directory in these belongs to one portal, or to one synchronisation.
 pub(super) const SERVICES: [&str; 2] = ["portals", "sync"];
-/// What is removed before an interrupted restore or set-up is repeated. A backup is not limited to these.
-pub(crate) const PARTS: [&str; 12] = [
-    NETWORK_FILE,
-    "own.card",
-    "contacts.json",
-    "organizations",
-    "channels",
-    "wallets",
-    "users",
-    "portals",
-    "sync",
-    "questions",
-    "prometheus.yml",
-    "alerts.yml",
-];
 /// Whoever has the backup can try passphrases for as long as they like.
 const PASSPHRASE_MIN: usize = 12;
 

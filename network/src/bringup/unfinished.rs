@@ -11,6 +11,28 @@ use crate::state::NetworkDir;
 const MARKER: &str = "unfinished";
 /// A volume of its own has this from the start.
 const LOST_AND_FOUND: &str = "lost+found";
+/// What a set-up, an import or a restore writes before `network.json`, apart from the topology.
+const PARTS: [&str; 19] = [
+    "alerts.yml",
+    "channels",
+    "contacts.json",
+    backup::ARCHIVE,
+    "import.json",
+    "last-backup",
+    "last-backup-place",
+    "metrics-tokens",
+    "nodes",
+    "organizations",
+    "own.card",
+    "portals",
+    "prometheus.yml",
+    "questions",
+    "restore-unfinished",
+    "services",
+    "sync",
+    "users",
+    "wallets",
+];
 
 /// Begins to fill a directory that is new, empty, or was left unfinished. Other commands wait until the result is dropped.
 pub(crate) fn begin(dir: &NetworkDir) -> Outcome<File> {
@@ -56,8 +78,7 @@ pub(crate) fn discard(dir: &NetworkDir) -> Outcome<()> {
 
 /// What somebody else has put into the directory stays.
 fn remove_parts(dir: &NetworkDir) -> Outcome<()> {
-    let names = || backup::PARTS.iter().chain(&["nodes", backup::ARCHIVE]);
-    remove_where(dir, |path| names().any(|name| path.ends_with(name)))
+    remove_where(dir, |path| PARTS.iter().any(|name| path.ends_with(name)))
 }
 
 /// Deletes the content of a network's directory. `network.json` goes last, so that an interrupted removal can be repeated.

@@ -196,6 +196,21 @@ fn remove_stops_and_deletes_a_network_and_nothing_else() {
 }
 
 #[test]
+fn remove_leaves_nothing_of_a_start_that_died_just_before_its_last_file() {
+    for options in ["", " --test-network"] {
+        let network = Running::unmade();
+        let dir = Path::new(network.dir());
+        network.run(&format!("network init{options}"));
+        fs::remove_file(dir.join("network.json")).unwrap();
+        fs::write(dir.join("unfinished"), "").unwrap();
+
+        network.run("network remove");
+        let left = Vec::from_iter(fs::read_dir(dir).into_iter().flatten());
+        assert!(!dir.exists(), "{left:?}");
+    }
+}
+
+#[test]
 fn remove_keeps_other_files_in_a_directory_that_holds_no_whole_network() {
     let network = Running::unmade();
     let dir = Path::new(network.dir());
