@@ -154,7 +154,7 @@ pub mod codes {
     pub const VALUE: &ErrorCode = &ErrorCode::new(
         "CR-CC-010",
         Class::InvalidArgument,
-        "compare the value with the limits in the documentation of the function",
+        "correct the value that the message names, and try again",
     );
     /// The call belongs on another channel, or this channel has only a part of the answer.
     pub const CHANNEL: &ErrorCode = &ErrorCode::new(

@@ -13,8 +13,6 @@ pub(crate) mod portal;
 mod report;
 mod search;
 
-pub(crate) use report::counted;
-
 pub use bundle::{Patient, load, load_all, split};
 pub use generator::generate;
 pub use job::run;

@@ -37,6 +37,7 @@ mod ownership;
 pub mod pairs;
 pub mod participation;
 pub mod people;
+mod plural;
 pub mod portals;
 pub mod process;
 mod project;

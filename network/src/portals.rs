@@ -66,10 +66,14 @@ impl Home {
         file.organisation(organisation)?;
         file.registrar(organisation)?;
         let home = Self { dir: dir.clone(), organisation: organisation.to_owned() };
-        if home.config_file().exists() && listen.is_some() {
+        // The same address is accepted, so that a command whose portal could not start can be repeated.
+        if let Some(listen) = listen
+            && home.config_file().exists()
+            && home.config()?.listen != listen
+        {
             return Err(Failure::new(Code::Argument, "the organisation already has a portal")
                 .hint(format!(
-                    "change its address with `listen` in {}",
+                    "change its address with `listen` in {}, and then run `carecord portal restart {organisation}`",
                     home.config_file().display()
                 )));
         }

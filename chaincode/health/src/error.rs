@@ -66,7 +66,7 @@ pub const TAKEN: &ErrorCode = &ErrorCode::new(
 pub const STATE: &ErrorCode = &ErrorCode::new(
     "CR-CC-050",
     Class::FailedPrecondition,
-    "the cause says what is in the way; repeat it once that has changed",
+    "first take the step that the message names, or wait until that state has changed. Then try again",
 );
 /// A recovery cannot be started or finished yet.
 pub const RECOVERY: &ErrorCode = &ErrorCode::new(

@@ -1,33 +1,13 @@
 //! Reads the command line, and makes the parser's messages fit this program.
 
-use std::error::Error;
+mod tips;
+
 use std::ffi::OsString;
-use std::num::ParseIntError;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Arg, ArgMatches, Command};
 
 const PATIENT_OPTION: &str = "--patient";
-const LOGS: &str = "each node writes logs/NODE.log in the network directory, and `carecord audit list` shows who has accessed records";
-/// Words that people try in a group of commands, and what it is called here. The parser only finds similar spellings.
-const OTHER_WORDS: [(&str, &[&str], &str); 8] = [
-    ("carecord", &["log", "logs"], LOGS),
-    ("network", &["log", "logs"], LOGS),
-    (
-        "network",
-        &["start", "restart"],
-        "`carecord network up --detach` starts a network, and `carecord network demo` creates one to try",
-    ),
-    ("network", &["stop"], "`carecord network down` stops a network, and keeps its data"),
-    (
-        "network",
-        &["delete", "destroy", "rm"],
-        "`carecord network remove` stops a network, and deletes its data",
-    ),
-    ("carecord", &["appointment", "appointments"], "appointments are under `carecord visit`"),
-    ("visit", &["book"], "a patient asks for a time with `carecord visit request`"),
-    ("money", &["transfer"], "`carecord money send` moves money to another account"),
-];
 
 /// Parses `line`, whose first word is the program. `root` is called again only after a mistake.
 pub(super) fn parse(root: fn() -> Command, line: &[OsString]) -> Result<ArgMatches, clap::Error> {
@@ -42,7 +22,7 @@ pub(super) fn parse(root: fn() -> Command, line: &[OsString]) -> Result<ArgMatch
         return parse(root, &line);
     }
     drop_hidden_suggestions(&mut error, command);
-    if let Some(tip) = tip(&error, command) {
+    if let Some(tip) = tips::tip(&error, command, line) {
         // A similar name would only mislead.
         error.remove(ContextKind::SuggestedArg);
         error.remove(ContextKind::SuggestedSubcommand);
@@ -97,37 +77,6 @@ fn with_patient_as_argument(
     Some(line)
 }
 
-/// Advice for what other programs would have accepted.
-fn tip(error: &clap::Error, command: &Command) -> Option<&'static str> {
-    let typed = |kind| error.get(kind).map(ToString::to_string).unwrap_or_default();
-    let is_bad_number = error.source().is_some_and(|cause| cause.is::<ParseIntError>());
-    match error.kind() {
-        ErrorKind::ValueValidation if is_bad_number => {
-            Some(if typed(ContextKind::InvalidValue).contains(['.', ',']) {
-                "give a whole number. Money is in minor units, so 0.60 is 60"
-            } else {
-                "give a whole number without a unit, such as 7"
-            })
-        }
-        ErrorKind::UnknownArgument => match typed(ContextKind::InvalidArg).as_str() {
-            "--json" | "--format" => Some("for JSON, use -o json"),
-            "--out" => Some("this command prints its result, so save it with > FILE"),
-            word if !word.starts_with('-') => {
-                Some("a value needs its option before it, and quotes around it if it has spaces")
-            }
-            _ => None,
-        },
-        ErrorKind::InvalidSubcommand => {
-            let word = typed(ContextKind::InvalidSubcommand);
-            let found = OTHER_WORDS.iter().find(|(group, words, _)| {
-                *group == command.get_name() && words.contains(&word.as_str())
-            });
-            found.map(|(_, _, tip)| *tip)
-        }
-        _ => None,
-    }
-}
-
 /// The parser suggests every similar name, also those that only serve older releases.
 fn drop_hidden_suggestions(error: &mut clap::Error, command: &Command) {
     let is_hidden_command =
@@ -178,6 +127,7 @@ mod tests {
         let said = |line: &str| parsed(line).unwrap_err().to_string();
         assert!(!said("carecord claim cary").contains("carry"));
         assert!(said("carecord claim lst").contains("'list'"));
+        assert!(!said("carecord claim xyzzy").contains("carry"));
         assert!(!said("carecord claim list --as a --book b").contains("--books"));
         assert!(said("carecord record list --as a --purpos b").contains("--purpose"));
         parsed("carecord claim list --as a --books b").unwrap();
@@ -195,6 +145,25 @@ mod tests {
             ("carecord visit book", "visit request"),
             ("carecord logs", "logs/NODE.log"),
             ("carecord network logs", "logs/NODE.log"),
+            ("carecord up", "network up --detach"),
+            ("carecord login", "--as USER"),
+            ("carecord xyzzy", "help --all"),
+            ("carecord -v", "carecord version"),
+            ("carecord record get 12ab", "`record open`"),
+            ("carecord record delete 12ab", "`record erase`"),
+            ("carecord block get 3", "`block show`"),
+            ("carecord record xyzzy", "commands: add, open,"),
+            ("carecord record list \u{2013}as a", "two hyphens: --as"),
+            ("carecord record list -as a", "two hyphens: --as"),
+            ("carecord record list --user a", "--as USER"),
+            ("carecord --as a record list", "--as goes after"),
+            ("carecord record add --file a.txt --as a", "without --file"),
+            ("carecord record add a.txt Cargo.toml --as a", "once for each"),
+            ("carecord record open 12ab --as a -o a.txt", "use --out FILE"),
+            ("carecord record list --as a -o a.txt", "use > FILE"),
+            ("carecord consent grant --to b --days -1 --as a", "positive"),
+            ("carecord consent grant --to b --until 2030-01-01 --as a", "--days"),
+            ("carecord consent revoke --to b --as a", "--from"),
         ] {
             let said = parsed(line).unwrap_err().to_string();
             assert!(said.contains(remedy), "{said}");

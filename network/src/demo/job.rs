@@ -16,13 +16,14 @@ use futures::stream;
 use super::agreement::agree;
 use super::bundle::Patient;
 use super::cast::{Cast, Reader, enrol_patients};
-use super::report::{Report, StepResult, counted};
+use super::report::{Report, StepResult};
 use super::search::found_in_ledger;
 use crate::chain;
 use crate::clock::now_unix_s;
 use crate::error::Outcome;
 use crate::output::Output;
 use crate::people;
+use crate::plural::counted;
 use crate::session::{Session, retry};
 use crate::state::{ChannelEntry, UserEntry};
 

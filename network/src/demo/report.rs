@@ -5,6 +5,7 @@ use serde::Serialize;
 
 use crate::chain::Tip;
 use crate::output::table;
+use crate::plural::counted;
 
 const HASH_SHOWN: usize = 16;
 
@@ -99,9 +100,4 @@ impl Report {
             table(["STEP", "DONE", "TIME", "", ""], steps),
         )
     }
-}
-
-/// A number with its noun, such as "1 record" or "2 records".
-pub(crate) fn counted(count: usize, noun: &str) -> String {
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }

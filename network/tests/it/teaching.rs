@@ -189,12 +189,30 @@ fn a_prefix_selects_a_slot_and_a_device_link() {
     let picked = network.run(&format!("visit pick general --slot {slot} --as doctor-a"));
     assert_eq!(prefix(&picked["visit"]["slot"]), slot);
 
+    let refusal =
+        network.attempt(&format!("visit cancel {} --as alice", prefix(&picked["visit"]["id"])));
+    assert!(refusal.unwrap_err().contains("the id of the request"));
+
     let link = network.run("monitor link pulse-meter --as alice")["link"]["id"].clone();
     let refusal = network.attempt(&format!("monitor accept {} --as pulse-meter", prefix(&link)));
     assert!(refusal.unwrap_err().contains("whole id"));
     network.run(&format!("monitor accept {} --as pulse-meter", link.as_str().unwrap()));
     let ended = network.run(&format!("monitor unlink {} --as alice", prefix(&link)));
     assert_eq!(ended["ended"], link);
+}
+
+#[test]
+fn adding_a_portal_can_be_repeated_when_its_port_is_free_again() {
+    let network = Running::with_people(&[]);
+    let address = carecord_ports::free_address();
+    let add = format!("portal add HospitalB --listen {address}");
+    let other_program = std::net::TcpListener::bind(address).unwrap();
+    assert!(network.attempt(&add).unwrap_err().contains("in use"));
+    drop(other_program);
+    assert_eq!(network.run(&add)["url"], format!("http://{address}"));
+
+    let elsewhere = format!("portal add HospitalB --listen {}", carecord_ports::free_address());
+    assert!(network.attempt(&elsewhere).unwrap_err().contains("portal restart HospitalB"));
 }
 
 #[test]

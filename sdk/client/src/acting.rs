@@ -17,7 +17,7 @@ use crate::error::{Failure, Outcome};
 use crate::output::Output;
 use crate::session::{Session, from_sdk, retry};
 use crate::state::UserEntry;
-pub(crate) use choosing::{Sought, meant};
+pub(crate) use choosing::{Sought, meant, whole_id};
 pub use circling::Found;
 
 /// A person, or an administrator, at work.

@@ -3,6 +3,8 @@
 //! Place in the flow: every command ends in `Result<(), Failure>`; `main` prints it and turns [`Exit`] into the
 //! process's exit code. Each code has a page in `docs/errors`, shown by `carecord explain CODE`.
 
+mod path_hint;
+
 use std::borrow::Cow;
 use std::fmt;
 use std::path::Path;
@@ -181,7 +183,13 @@ impl Failure {
             .hint(
                 "give the user who runs carecord read and write permission (ls -l shows the owner)",
             ),
-            _ => Self::new(Code::File, error.to_string().to_lowercase()).at(place),
+            kind => {
+                let failure = Self::new(Code::File, error.to_string().to_lowercase()).at(place);
+                match path_hint::of(path, kind) {
+                    Some(hint) => failure.hint(hint),
+                    None => failure,
+                }
+            }
         }
     }
 

@@ -5,9 +5,9 @@ use serde_json::json;
 
 use crate::bringup;
 use crate::cli::target::Folder;
-use crate::demo::counted;
 use crate::error::Outcome;
 use crate::output::Output;
+use crate::plural::counted;
 use crate::state::NetworkDir;
 
 #[derive(Debug, Args)]

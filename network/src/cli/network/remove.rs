@@ -6,9 +6,9 @@ use serde_json::json;
 use crate::bringup::{self, unfinished};
 use crate::cli::host;
 use crate::cli::target::Folder;
-use crate::demo::counted;
 use crate::error::Outcome;
 use crate::output::Output;
+use crate::plural::counted;
 use crate::state::NetworkDir;
 
 const SCHEMA: &str = "carecord.remove/v1";
@@ -35,7 +35,7 @@ impl Remove {
         } else {
             host::refused(
                 &dir.read()?,
-                "other members rely on this host. Leave with `carecord org leave` first, and then stop it and delete its directory yourself",
+                "this is a consortium's host, and its data may be needed for years. If it has partners, leave with `carecord org leave` first. Then stop it with `carecord network down`, and delete its directory yourself",
             )?;
             let stopped = bringup::stop_with_services(&dir)?;
             unfinished::empty(&dir)?;

@@ -1,5 +1,7 @@
 //! Finds the object that a command is about: by a prefix of its id, or because it is the only one.
 
+use carecord_health::ids::Id;
+
 use crate::codes::Code;
 use crate::error::{Failure, Missing, Outcome};
 
@@ -15,16 +17,22 @@ pub struct Sought<'a> {
     what: &'a str,
     /// The command that lists them, such as `consent list`.
     list: &'a str,
+    /// What to do if none is found, where a look at that list is not enough.
+    if_missing: Option<&'a str>,
 }
 
 impl<'a> Sought<'a> {
     /// `what` follows "there is no", and `list` follows `carecord`.
     pub const fn new(what: &'a str, list: &'a str) -> Self {
-        Self { what, list }
+        Self { what, list, if_missing: None }
+    }
+
+    pub(crate) const fn if_missing(self, hint: &'a str) -> Self {
+        Self { if_missing: Some(hint), ..self }
     }
 
     fn not_found(self, given: Option<&str>) -> Failure {
-        let Self { what, list } = self;
+        let Self { what, list, if_missing } = self;
         let cause = match given {
             None => format!("there is no {what}"),
             Some(given) if !given.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f')) => {
@@ -35,8 +43,20 @@ impl<'a> Sought<'a> {
             }
             Some(given) => format!("there is no {what} with the id '{given}'"),
         };
-        Failure::missing(Missing::Candidate, cause)
-            .hint(format!("`carecord {list}` shows the ids and states, for the same --as"))
+        let usual = format!("`carecord {list}` shows the ids and states, for the same --as");
+        Failure::missing(Missing::Candidate, cause).hint(if_missing.unwrap_or(&usual))
+    }
+}
+
+/// The id that `given` is, or else the listed one that it begins. A whole id is left for the ledger to judge, without a list.
+pub(crate) async fn whole_id(
+    sought: Sought<'_>,
+    given: &str,
+    list: impl AsyncFnOnce() -> Outcome<Vec<Id>>,
+) -> Outcome<Id> {
+    match Id::new(given) {
+        Some(whole) => Ok(whole),
+        None => meant(sought, list().await?, Id::to_string, Some(given)),
     }
 }
 
@@ -54,7 +74,7 @@ pub fn meant<T>(
     if found.len() <= 1 {
         return found.pop().ok_or_else(|| sought.not_found(given));
     }
-    let Sought { what, list } = sought;
+    let Sought { what, list, .. } = sought;
     let ids = Vec::from_iter(found.iter().take(IDS_SHOWN).map(&id)).join(", ");
     let hint = match found.len() > IDS_SHOWN {
         true => format!(
@@ -81,6 +101,16 @@ mod tests {
         assert_eq!(of(&["abcd1"], None).unwrap(), "abcd1");
         assert_eq!(of(&["abcd1", "abff2"], Some("abff")).unwrap(), "abff2");
         assert_eq!(of(&["abcd1", "abcd2"], None).unwrap_err().code(), "CR-CLI-001");
+    }
+
+    #[tokio::test]
+    async fn only_a_prefix_needs_the_list() {
+        let sought = Sought::new("visit", "visit list");
+        let id = Id::new("ab".repeat(16)).unwrap();
+        let unavailable = async || Err(Failure::new(Code::Argument, "no list"));
+        assert_eq!(whole_id(sought, id.as_str(), unavailable).await.unwrap(), id);
+        assert_eq!(whole_id(sought, "abab", unavailable).await.unwrap_err().cause(), "no list");
+        assert_eq!(whole_id(sought, "abab", async || Ok(vec![id.clone()])).await.unwrap(), id);
     }
 
     #[test]

@@ -52,18 +52,14 @@ impl Acting {
         super::meant(sought, all, |(id, _)| id.to_string(), given).map(|(_, entry)| entry)
     }
 
-    /// The id that `given` is, or else the one of `list` that it begins. A whole id is left for the ledger to judge.
-    pub(crate) async fn whole_id<T>(
+    /// The ids in such a list, which has to be complete.
+    pub(crate) async fn ids_across_homes<T>(
         &self,
-        (sought, given): (Sought<'_>, &str),
         list: impl AsyncFn(&Person) -> Result<Vec<T>, Error>,
-        id_of: impl Fn(&T) -> &Id,
-    ) -> Outcome<Id> {
-        if let Some(whole) = Id::new(given) {
-            return Ok(whole);
-        }
-        let candidate = |entry: &T| Some(id_of(entry).clone());
-        let (_, entry) = self.select((sought, Some(given)), list, candidate).await?;
-        Ok(id_of(&entry).clone())
+        id_of: impl Fn(T) -> Id,
+    ) -> Outcome<Vec<Id>> {
+        let (entries, complete) = Box::pin(across(&self.person, list)).await?;
+        complete?;
+        Ok(entries.into_iter().map(id_of).collect())
     }
 }

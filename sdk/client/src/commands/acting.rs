@@ -15,7 +15,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-pub(crate) use crate::acting::{Acting, Sought, meant};
+pub(crate) use crate::acting::{Acting, Sought, meant, whole_id};
 use crate::commands::reading::Reading;
 use crate::commands::target::Caller;
 use crate::error::{Failure, Outcome};

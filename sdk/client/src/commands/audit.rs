@@ -20,7 +20,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::clock::{moment, now_unix_s};
-use crate::commands::acting::{By, Sought, meant};
+use crate::commands::acting::{By, Sought, meant, whole_id};
 use crate::commands::emergency::warn_of_pending;
 use crate::commands::target::Caller;
 use crate::error::{Exit, Failure, Missing, Outcome};
@@ -155,8 +155,7 @@ impl Trail {
             let objects =
                 BTreeSet::from_iter(log.entries.iter().map(|(entry, _)| entry.object.clone()));
             let sought = Sought::new("record in this audit log", "record list");
-            let record = Id::new(given)
-                .map_or_else(|| meant(sought, objects, ToString::to_string, Some(given)), Ok)?;
+            let record = whole_id(sought, given, async || Ok(Vec::from_iter(objects))).await?;
             log.entries.retain(|(entry, _)| entry.object == record);
         }
         Ok(log)

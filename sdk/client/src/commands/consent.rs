@@ -12,13 +12,14 @@ use carecord_health::vocabulary::{Effect, Purpose, Role, Verb};
 use carecord_sdk::health::{Person, calls, random_id};
 use clap::{Args, Subcommand};
 use serde_json::json;
+use tokio::sync::OnceCell;
 
 use crate::circles::known_here;
 use crate::clock::moment;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::commands::Found;
-use crate::commands::acting::{Acting, By, Nothing, Sought, Thing, meant};
+use crate::commands::acting::{Acting, By, Nothing, Sought, Thing, meant, whole_id};
 use crate::commands::target::Purposeful;
 use crate::error::{Exit, Failure, Outcome};
 use crate::output::{Output, table};
@@ -202,14 +203,18 @@ async fn grant(me: &Acting, what: &What, found: Found) -> Outcome<()> {
 
 /// A prefix is looked up among the patient's records.
 async fn whole_ids(me: &Acting, given: &[String]) -> Outcome<Vec<Id>> {
-    let whole = Option::<Vec<Id>>::from_iter(given.iter().map(|text| Id::new(text.as_str())));
-    if let Some(whole) = whole {
-        return Ok(whole);
-    }
-    let own = me.ask(async |person| person.own_chart().await).await?;
     let sought = Sought::new("record of yours", "record list");
-    let ids = || own.iter().map(|record| record.id.clone());
-    given.iter().map(|text| meant(sought, ids(), ToString::to_string, Some(text))).collect()
+    let chart = OnceCell::new();
+    let own_ids = async || {
+        let read = || me.ask(async |person| person.own_chart().await);
+        let records = chart.get_or_try_init(read).await?;
+        Ok(records.iter().map(|record| record.id.clone()).collect())
+    };
+    let mut ids = Vec::new();
+    for text in given {
+        ids.push(whole_id(sought, text, own_ids).await?);
+    }
+    Ok(ids)
 }
 
 /// With a mistyped id, a grant would seem to succeed and share nothing.

@@ -12,7 +12,7 @@ use carecord_sdk::health::{Person, approve_emergency, calls, name_emergency};
 use clap::{Args, Subcommand};
 use serde_json::json;
 
-use crate::acting::meant;
+use crate::acting::whole_id;
 use crate::clock::moment;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
@@ -208,17 +208,10 @@ async fn open(me: &Acting, step: Opened) -> Outcome<()> {
 
 async fn review(me: &Acting, step: Reviewed) -> Outcome<()> {
     let Reviewed { emergency, verdict } = step;
-    let emergency = match Id::new(emergency.as_str()) {
-        Some(whole) => whole,
-        None => {
-            let (all, complete) =
-                across(&me.person, async |it| it.all_pages(calls::consent::awaiting_review).await)
-                    .await?;
-            complete?;
-            let sought = Sought::new("emergency access that awaits review", "emergency pending");
-            meant(sought, all, |pending| pending.id.to_string(), Some(&emergency))?.id
-        }
-    };
+    let sought = Sought::new("emergency access that awaits review", "emergency pending");
+    let pending = async |person: &Person| person.all_pages(calls::consent::awaiting_review).await;
+    let ids = async || me.ids_across_homes(pending, |pending| pending.id).await;
+    let emergency = whole_id(sought, &emergency, ids).await?;
     let reviewed = me.change(async |it| it.review_emergency(&emergency, verdict).await).await?;
     me.show("emergency", &reviewed);
     uses::warn_reviewer(me, &reviewed.by).await;

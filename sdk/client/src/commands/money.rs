@@ -229,7 +229,8 @@ async fn say(me: &Acting, proposal: &Proposal) -> Outcome<()> {
             rules.care_cap, rules.credit_cap
         ),
         Proposal::Money(it) => {
-            format!("{} {} for {}", it.amount, it.currency.as_str(), me.session.names().of(&it.to))
+            let to = me.session.names().of(&it.to);
+            format!("{} {} for {to}, in minor units", it.amount, it.currency.as_str())
         }
     });
     let motion = match proposal {

@@ -12,7 +12,7 @@ use clap::{Args, Subcommand};
 
 use crate::clock::now_unix_s;
 use crate::codes::Code;
-use crate::commands::acting::{Acting, By, Nothing, Sought, meant, spelt};
+use crate::commands::acting::{Acting, By, Nothing, Sought, spelt, whole_id};
 use crate::error::{Failure, Outcome};
 use crate::output::Output;
 use crate::session::from_sdk;
@@ -77,16 +77,15 @@ pub(super) struct Of {
 
 impl Of {
     async fn id(&self, me: &Acting) -> Outcome<Id> {
-        if let Some(whole) = Id::new(&self.link) {
-            return Ok(whole);
-        }
-        if me.role_of(me.own_id()).await? != Role::Patient {
-            return Err(Failure::new(Code::Argument, "this is not the whole id of a device link")
-                .hint("only the patient can list links, with `carecord monitor list`. Ask them for the whole id"));
-        }
-        let links = me.ask(async |person| person.device_links().await).await?;
-        let ids = links.into_iter().map(|link| link.id);
-        meant(Sought::new("device link", "monitor list"), ids, Id::to_string, Some(&self.link))
+        let own_links = async || {
+            if me.role_of(me.own_id()).await? != Role::Patient {
+                return Err(Failure::new(Code::Argument, "this is not the whole id of a device link")
+                    .hint("only the patient can list links, with `carecord monitor list`. Ask them for the whole id"));
+            }
+            let links = me.ask(async |person| person.device_links().await).await?;
+            Ok(links.into_iter().map(|link| link.id).collect())
+        };
+        whole_id(Sought::new("device link", "monitor list"), &self.link, own_links).await
     }
 }
 
@@ -244,7 +243,8 @@ async fn alerts(me: &Acting, of: Of) -> Outcome<()> {
 async fn acknowledge(me: &Acting, step: Alert) -> Outcome<()> {
     let sought = Sought::new("alert that you may acknowledge", "monitor alerts LINK");
     let open = async |person: &Person| person.open_alerts().await;
-    let alert = me.whole_id((sought, &step.alert), open, |open| &open.alert.id).await?;
+    let ids = async || me.ids_across_homes(open, |open| open.alert.id).await;
+    let alert = whole_id(sought, &step.alert, ids).await?;
     me.show("alert", &me.change(async |person| person.acknowledge(&alert).await).await?);
     Ok(())
 }

@@ -21,7 +21,7 @@ use serde_json::{Value, json};
 
 use crate::clock::moment;
 use crate::codes::Code;
-use crate::commands::acting::{Acting, By, Sought, Thing, meant};
+use crate::commands::acting::{Acting, By, Sought, Thing, meant, whole_id};
 use crate::commands::target::{Caller, Purposeful};
 use crate::error::{Failure, Outcome};
 use crate::output::{Output, table};
@@ -41,7 +41,7 @@ pub struct Record {
 enum Command {
     /// Encrypt a file and store it as a record. After an interruption, the same command finishes that record.
     Add(adding::Add),
-    /// Fetch and decrypt a record. Each attempt on a record is written to the audit log, whether it is permitted or denied.
+    /// Fetch and decrypt a record. Each attempt is written to the audit log, whether it is permitted or denied. A prefix that matches none of the records that you may open makes no attempt.
     Open {
         #[command(flatten)]
         caller: Caller,
@@ -197,7 +197,7 @@ async fn erase(caller: &Caller, records: &[String], batch: bool, output: Output)
     }
     let mut ids = Vec::new();
     for record in records {
-        ids.push(whole_id(caller, &session, record).await?);
+        ids.push(record_id(caller, &session, record).await?);
     }
     let mut seen = BTreeSet::new();
     ids.retain(|it| seen.insert(it.clone()));
@@ -258,7 +258,7 @@ fn told(Erased { tombstone, receipts, silent }: &Erased, names: &Names) -> (Valu
 async fn retract(caller: &Caller, record: &str, output: Output) -> Outcome<()> {
     let session = caller.open()?;
     let places = Places::of(caller, &session).await?;
-    let id = whole_id(caller, &session, record).await?;
+    let id = record_id(caller, &session, record).await?;
     places.keeping(&id).await?.retract(&id).await.map_err(|error| from_sdk(&error))?;
     let value = json!({"schema": "carecord.retraction/v1", "record": id});
     output.result(&value, || format!("record {id} is retracted"));
@@ -268,7 +268,7 @@ async fn retract(caller: &Caller, record: &str, output: Output) -> Outcome<()> {
 async fn kept(caller: &Caller, record: &str, output: Output) -> Outcome<()> {
     let session = caller.open()?;
     let places = Places::of(caller, &session).await?;
-    let id = whole_id(caller, &session, record).await?;
+    let id = record_id(caller, &session, record).await?;
     let kept = places.keeping(&id).await?.kept(&id).await.map_err(|error| from_sdk(&error))?;
     output.result(&json!({"schema": "carecord.kept/v1", "kept": kept}), || {
         let law = kept
@@ -321,12 +321,12 @@ fn hide(hidden: bool) -> impl AsyncFnOnce(&Acting, Thing) -> Outcome<()> {
 }
 
 /// The id of a record. A prefix of it is looked up among the records that the caller may open.
-async fn whole_id(caller: &Caller, session: &Session, given: &str) -> Outcome<Id> {
-    if let Some(whole) = Id::new(given) {
-        return Ok(whole);
-    }
-    let places = Places::of(caller, session).await?.without_delivery();
-    places.id_of(Some(given), Purposeful::usual(caller.role(session)?)).await
+async fn record_id(caller: &Caller, session: &Session, given: &str) -> Outcome<Id> {
+    let openable = async || {
+        let places = Places::of(caller, session).await?.without_delivery();
+        places.openable_ids(Purposeful::usual(caller.role(session)?)).await
+    };
+    whole_id(places::OPENABLE, given, openable).await
 }
 
 /// A record's or grant's id as it stands on the ledger.

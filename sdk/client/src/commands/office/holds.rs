@@ -48,7 +48,7 @@ impl Order {
         let patient = me.id_of(&self.patient)?;
         let order = evidence::shared(&self.evidence)?;
         let listed = filed(me, &patient, Some(&order)).await?;
-        let named = whole_ids(&listed, &self.records)?;
+        let named = whole_ids(&listed, &self.records).await?;
         let hold_of = |id: &Id| listed.iter().find(|it| it.record.id == *id)?.hold.clone();
         // A regulator cannot list records before they are held.
         let is_regulator = me.user.role.as_deref() == Some(Role::Regulator.as_str());

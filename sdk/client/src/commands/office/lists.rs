@@ -11,7 +11,7 @@ use carecord_sdk::health::calls;
 use clap::Args;
 use serde_json::{Value, json};
 
-use crate::commands::acting::{Acting, Nothing, Sought, meant};
+use crate::commands::acting::{Acting, Nothing, Sought, whole_id};
 use crate::commands::emergency::warn_of_pending;
 use crate::commands::record::cards;
 use crate::error::{Exit, Failure, Missing, Outcome};
@@ -52,15 +52,12 @@ pub(super) async fn filed(
 }
 
 /// The ids of the records that were named, each by its id or by a unique prefix among `all`.
-pub(super) fn whole_ids(all: &[FiledRecord], named: &[String]) -> Outcome<Vec<Id>> {
+pub(super) async fn whole_ids(all: &[FiledRecord], named: &[String]) -> Outcome<Vec<Id>> {
     let sought = Sought::new("record of this patient", "office records PATIENT");
     let mut ids = Vec::new();
     for given in named {
-        let listed = all.iter().map(|filed| filed.record.id.clone());
-        ids.push(match Id::new(given) {
-            Some(whole) => whole,
-            None => meant(sought, listed, Id::to_string, Some(given))?,
-        });
+        let listed = async || Ok(all.iter().map(|filed| filed.record.id.clone()).collect());
+        ids.push(whole_id(sought, given, listed).await?);
     }
     Ok(ids)
 }

@@ -73,7 +73,7 @@ impl Stated {
         let (patient, hash) = (me.id_of(&self.patient)?, evidence::read(&self.evidence)?);
         let keys = me.ask(async |it| it.records_keys().await).await?;
         let all = filed(me, &patient, None).await?;
-        let named = whole_ids(&all, &self.records)?;
+        let named = whole_ids(&all, &self.records).await?;
         let records = Self::covered(all, &named, ground)?;
         // A signature under a correction must not count against a later version.
         let version = records

@@ -10,13 +10,17 @@ use carecord_sdk::Error;
 use carecord_sdk::health::{Person, calls};
 use tokio::sync::OnceCell;
 
-use crate::acting::{Sought, meant};
+use crate::acting::{Sought, meant, whole_id};
 use crate::codes::Code;
 use crate::commands::target::Caller;
 use crate::error::{Failure, Outcome};
 use crate::homes::across;
 use crate::output::Output;
 use crate::session::{Session, from_sdk};
+
+pub(super) const OPENABLE: Sought = Sought::new("record that you may open", "record list").if_missing(
+    "`carecord record list` shows the ids, for the same --as. If the record is not among them, ask its patient for consent: `carecord consent grant --as PATIENT --to YOU`",
+);
 
 pub(super) struct Places {
     /// The caller on the channel, then in each circle.
@@ -75,12 +79,15 @@ impl Places {
 
     /// The id that `given` is, or that of the one openable record which it selects.
     pub(super) async fn id_of(&self, given: Option<&str>, purpose: Purpose) -> Outcome<Id> {
-        if let Some(whole) = given.and_then(Id::new) {
-            return Ok(whole);
+        let ids = async || self.openable_ids(purpose).await;
+        match given {
+            Some(given) => whole_id(OPENABLE, given, ids).await,
+            None => meant(OPENABLE, ids().await?, Id::to_string, None),
         }
-        let sought = Sought::new("record that you may open", "record list");
-        let ids = self.openable(purpose).await?.into_iter().map(|record| record.id);
-        meant(sought, ids, ToString::to_string, given)
+    }
+
+    pub(super) async fn openable_ids(&self, purpose: Purpose) -> Outcome<Vec<Id>> {
+        Ok(self.openable(purpose).await?.into_iter().map(|record| record.id).collect())
     }
 
     /// The records that they may open: a patient's own, and those of others.

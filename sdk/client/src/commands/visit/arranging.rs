@@ -9,7 +9,7 @@ use carecord_sdk::health::{Person, freeze_batch, qualify as vouch, random_id, ru
 use clap::Args;
 
 use crate::clock::now_unix_s;
-use crate::commands::acting::{Acting, Nothing, Sought, Thing, meant, spelt};
+use crate::commands::acting::{Acting, Nothing, Sought, Thing, meant, spelt, whole_id};
 use crate::error::Outcome;
 use crate::session::from_sdk;
 
@@ -226,7 +226,9 @@ pub(super) async fn cancel(me: &Acting, thing: Thing) -> Outcome<()> {
     let lasting = [RequestStatus::Open, RequestStatus::Matched];
     let lasting = requests.into_iter().filter(|request| lasting.contains(&request.status));
     let Request { id, .. } = meant(
-        Sought::new("open or matched visit request", "visit requests"),
+        Sought::new("open or matched visit request", "visit requests").if_missing(
+            "give the id of the request, and not that of its visit. `carecord visit requests` shows it, for the same --as",
+        ),
         lasting,
         |it| it.id.to_string(),
         thing.id.as_deref(),
@@ -253,9 +255,12 @@ pub(super) async fn waiting(me: &Acting, pool: Pool) -> Outcome<()> {
 
 pub(super) async fn pick(me: &Acting, step: Pick) -> Outcome<()> {
     let specialty = step.pool.specialty;
-    let sought = Sought::new("free slot of yours", "visit offer");
+    let sought = Sought::new("free slot of yours", "visit offer").if_missing(
+        "give the id that `carecord visit offer` printed, or offer a new slot with that command",
+    );
     let free = async |person: &Person| person.free_slots(me.own_id()).await;
-    let slot = me.whole_id((sought, &step.slot), free, |free| &free.slot.id).await?;
+    let ids = async || me.ids_across_homes(free, |free| free.slot.id).await;
+    let slot = whole_id(sought, &step.slot, ids).await?;
     let in_its_pool = async |person: &Person| {
         person.for_object("slot", slot.as_str()).await?.open_requests(specialty).await
     };

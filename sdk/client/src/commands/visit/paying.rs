@@ -57,6 +57,7 @@ pub(super) async fn confirm(me: &Acting, step: Confirm) -> Outcome<()> {
     let deposit = Deposit { mode: Mode::Uni, amount, payee_amount: None };
     let visit = me.change(async |person| person.confirm_visit(&visit.id, &deposit).await).await?;
     me.show("visit", &visit);
+    me.note(&format!("the deposit is {amount}, in minor units of CARE"));
     Ok(())
 }
 
@@ -147,6 +148,9 @@ pub(super) async fn refund(me: &Acting, thing: Thing) -> Outcome<()> {
         }
     }
     me.show("channel", &channel);
+    if let Some(returned) = channel.paid_payer {
+        me.note(&format!("the patient gets {returned} back, in minor units of CARE"));
+    }
     if let Some(closing) = channel.closing.filter(|_| channel.paid_payer.is_none()) {
         let until = moment(closing.dispute_until);
         me.note(&format!("until {until} the practitioner can object; run this again then"));
