@@ -164,6 +164,10 @@ mod tests {
             ("carecord consent grant --to b --days -1 --as a", "positive"),
             ("carecord consent grant --to b --until 2030-01-01 --as a", "--days"),
             ("carecord consent revoke --to b --as a", "--from"),
+            ("carecord visit request general --date 2030-01-01 --as a", "no date or time. --days:"),
+            ("carecord visit profile --rate 0.60 --as a", "minor units"),
+            ("carecord identity register tom --as a", "leave --as out"),
+            ("carecord record list", "identity list"),
         ] {
             let said = parsed(line).unwrap_err().to_string();
             assert!(said.contains(remedy), "{said}");

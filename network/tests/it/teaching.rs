@@ -162,6 +162,11 @@ fn a_prefix_selects_a_record_in_every_command_and_a_name_is_not_taken_for_a_gran
         ids.push(added["record"]["id"].as_str().unwrap().to_owned());
     }
     let prefix = &ids[0][..8];
+    for out in ["missing/copy", "first/copy", "."] {
+        network.attempt(&format!("record open {prefix} --out {out} --as alice")).unwrap_err();
+    }
+    let log = network.run(&format!("audit list --record {prefix} --as alice"));
+    assert_eq!(log["actions"], serde_json::json!(["add"]), "a mistaken path opens nothing");
     let grant = network.run(&format!("consent grant --to doctor-b --record {prefix} --as alice"));
     assert_eq!(grant["grant"]["scope"]["records"][0], ids[0]);
     let refusal = network.attempt("consent revoke doctor-b --as alice").unwrap_err();

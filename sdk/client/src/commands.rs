@@ -4,6 +4,7 @@ pub(crate) mod acting;
 pub mod audit;
 pub mod claim;
 pub mod consent;
+mod destination;
 pub mod emergency;
 mod fhir;
 pub mod guardian;

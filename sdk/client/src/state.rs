@@ -246,7 +246,7 @@ impl NetworkDir {
         // The default directory is relative, so it is not found from inside the network.
         match self.root.ancestors().find(|above| above.join(FILE).exists()) {
             Some(above) => failure.hint(format!("there is one above it, so add --dir {}", above.display())),
-            None => failure.hint("name the network directory with --dir or CARECORD_DIR, or create a network here with `carecord network demo` or `carecord network up --topology FILE`"),
+            None => failure.hint("check the path, which --dir or CARECORD_DIR sets, or create a network here with `carecord network demo` or `carecord network up --topology FILE`"),
         }
     }
 

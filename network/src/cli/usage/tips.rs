@@ -38,6 +38,8 @@ const SYNONYMS: [&[&str]; 4] = [
     &["add", "create", "register", "grant", "submit", "new", "put", "store", "upload", "share"],
     &["remove", "erase", "revoke", "cancel", "delete", "rm"],
 ];
+/// Options with which people try to give a point in time.
+const TIME_OPTIONS: [&str; 8] = ["date", "time", "at", "on", "start", "since", "until", "expires"];
 /// What a word processor makes of one or two hyphens.
 const TYPOGRAPHIC_DASHES: [char; 3] = ['\u{2013}', '\u{2014}', '\u{2212}'];
 
@@ -47,11 +49,20 @@ pub(super) fn tip(error: &clap::Error, command: &Command, line: &[OsString]) -> 
     let is_bad_number = error.source().is_some_and(|cause| cause.is::<ParseIntError>());
     match error.kind() {
         ErrorKind::ValueValidation if is_bad_number => {
-            Some(if typed(ContextKind::InvalidValue).contains(['.', ',']) {
-                "give a whole number. Money is in minor units, so 0.60 is 60".to_owned()
-            } else {
-                "give a whole number without a unit, such as 7".to_owned()
-            })
+            if typed(ContextKind::InvalidValue).contains(['.', ',']) {
+                return Some(
+                    "give a whole number. Money is in minor units, so 0.60 is 60".to_owned(),
+                );
+            }
+            let option = typed(ContextKind::InvalidArg);
+            let name = option.trim_start_matches('-').split(' ').next().unwrap_or_default();
+            let meaning = described(command, name).unwrap_or_default();
+            Some(format!("give a whole number, in the option's own unit. {meaning}"))
+        }
+        ErrorKind::MissingRequiredArgument if typed(ContextKind::InvalidArg).contains("--as ") => {
+            Some(
+                "--as names the user who acts. `carecord identity list` shows the users".to_owned(),
+            )
         }
         ErrorKind::InvalidValue
             if typed(ContextKind::InvalidArg).starts_with("--output ")
@@ -94,7 +105,15 @@ fn for_known_mistake(option: &str, command: &Command, line: &[OsString]) -> Opti
     if command.get_positionals().any(|argument| value_name(argument).eq_ignore_ascii_case(name)) {
         return Some(format!("give the {name} without {option}"));
     }
+    if TIME_OPTIONS.contains(&name)
+        && let Some(meaning) = ["days", "in"].iter().find_map(|name| described(command, name))
+    {
+        return Some(format!("this command takes no date or time. {meaning}"));
+    }
     let tip = match name {
+        "as" if !command.has_subcommands() => {
+            "this command does not act as a chosen user, so leave --as out"
+        }
         "json" | "format" => "for JSON, use -o json",
         "out" => "this command prints its result, so save it with > FILE",
         "v" | "version" => "`carecord version` prints the version",
@@ -147,10 +166,19 @@ fn visible_subcommands(group: &Command) -> impl Iterator<Item = &str> {
     group.get_subcommands().filter(|command| !command.is_hide_set()).map(Command::get_name)
 }
 
-fn has_option(command: &Command, name: &str) -> bool {
+fn visible_option<'a>(command: &'a Command, name: &str) -> Option<&'a Arg> {
     command
         .get_arguments()
-        .any(|argument| argument.get_long() == Some(name) && !argument.is_hide_set())
+        .find(|argument| argument.get_long() == Some(name) && !argument.is_hide_set())
+}
+
+fn has_option(command: &Command, name: &str) -> bool {
+    visible_option(command, name).is_some()
+}
+
+/// An option with its line of help.
+fn described(command: &Command, name: &str) -> Option<String> {
+    Some(format!("--{name}: {}", visible_option(command, name)?.get_help()?))
 }
 
 fn value_name(argument: &Arg) -> &str {

@@ -197,6 +197,7 @@ async fn open(me: &Acting, step: Opened) -> Outcome<()> {
             .id
         }
     };
+    super::destination::check(&step.out)?;
     let opened = me.change(async |person| person.open_in_emergency(&record).await).await?;
     if !is_meant(&opened.record.owner) {
         return Err(Failure::new(Code::Argument, "this record belongs to another patient"));

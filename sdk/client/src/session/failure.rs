@@ -65,7 +65,7 @@ const COMMANDS: [(&str, &str); 18] = [
     ),
     (
         "ask for the balance, fold waiting credits with token:Compact, or move less",
-        "check `carecord money balance`. Use a smaller amount, or have somebody run `carecord money send` to this account",
+        "check `carecord money balance`. Use a smaller amount, or add funds with `carecord money send` from another account or with `carecord money issue` by two registrars",
     ),
     ("call governance:AttestGoal", "attest the goal"),
     ("first submit moves:Interrupt on the main channel", "see `carecord home cancel-move`"),
@@ -123,7 +123,7 @@ fn described(error: &Error) -> Failure {
         Error::Wrap(error) => Failure::new(Code::Seal, error),
         Error::Denied { tx_id } => {
             Failure::foreign("CR-VLT-031", Exit::Denied, "no access to this record")
-                .hint("check the id with `carecord record list`. If it is right, ask the patient for consent (`carecord consent grant --as PATIENT --to YOU`), unless the record is erased, retracted, withdrawn or part of a stopped study. In an emergency, run `carecord emergency declare REASON --patient PATIENT` before `carecord emergency open`. This attempt is in the audit log")
+                .hint("check the id with `carecord record list`: an erased, retracted or withdrawn record does not open, nor one of a stopped study. For somebody else's record, ask the patient for consent (`carecord consent grant --as PATIENT --to YOU`). In an emergency, run `carecord emergency declare REASON --patient PATIENT` before `carecord emergency open`. If the record exists, its patient sees this attempt in the audit log")
                 .tx(tx_id)
         }
         Error::NoKey { record } => {

@@ -11,6 +11,7 @@ use carecord_sdk::Error;
 use carecord_sdk::health::Person;
 
 use crate::codes::Code;
+use crate::commands::destination;
 use crate::error::{Failure, Outcome};
 use crate::session::from_sdk;
 
@@ -50,6 +51,7 @@ pub(super) async fn open(
     (id, purpose): (&Id, Purpose),
     path: &Path,
 ) -> Outcome<(u64, String)> {
+    destination::check(path)?;
     let unwritten = |error: std::io::Error| Failure::file(path, &error);
     let Some(mut draft) = draft_beside(path) else {
         let opened = person.open_record(id, purpose).await.map_err(failed(path))?;

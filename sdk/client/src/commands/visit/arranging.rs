@@ -67,10 +67,10 @@ pub(in crate::commands) struct Ask {
     /// Expected length of the visit, in minutes.
     #[arg(long, default_value_t = 20)]
     minutes: u32,
-    /// Number of days within which the visit must take place.
+    /// Number of days within which the visit must take place. Its time is that of the slot which is matched to you.
     #[arg(long, default_value_t = 7)]
     days: u32,
-    /// Maximum that you will pay, in minor units of CARE.
+    /// Maximum that you will pay, in minor units of CARE. Required without --insurer.
     #[arg(long, required_unless_present = "insurer")]
     budget: Option<u64>,
     /// Insurer that pays for the visit.

@@ -85,7 +85,7 @@ fn quantity(item: &Element<'_>) -> Result<Decimal, Refusal> {
 fn decimal(field: Field<'_>) -> Result<Decimal, Refusal> {
     Decimal::parse(field.json()).ok_or_else(|| match field.json().chars().next() {
         Some('-') => field.refuse("is negative: a discount is a factor of what it is given on"),
-        Some('"') => field.refuse("is text: a number stands without quotation marks"),
+        Some('"') => field.refuse("is text: write a plain number such as 1200.00, without quotation marks, currency sign or commas"),
         _ => field.refuse("is no number that an amount can have"),
     })
 }
