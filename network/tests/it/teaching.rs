@@ -171,6 +171,8 @@ fn a_prefix_selects_a_record_in_every_command_and_a_name_is_not_taken_for_a_gran
     assert_eq!(grant["grant"]["scope"]["records"][0], ids[0]);
     let refusal = network.attempt("consent revoke doctor-b --as alice").unwrap_err();
     assert!(refusal.contains("--from doctor-b"), "{refusal}");
+    let refusal = network.attempt("consent grant --to doctor-b --as doctor-b").unwrap_err();
+    assert!(refusal.contains("consent request --patient"), "{refusal}");
     for command in ["title {} Blood", "kept {}", "hide {}", "unhide {}", "erase {}"] {
         network.run(&format!("record {} --as alice", command.replace("{}", prefix)));
     }

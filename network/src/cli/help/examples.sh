@@ -186,7 +186,7 @@ eval "$(carecord completion bash)"
 ## network down
 # Stop one node
 carecord network down --node insurer
-# Stop everything. `network up` starts it again
+# Stop everything. `network up --detach` starts it again
 carecord network down
 
 ## network up

@@ -5,6 +5,7 @@ pub(super) mod ending;
 mod fhir;
 mod passing;
 
+use carecord_chaincode::codes::ROLE;
 use carecord_health::consent::{FOREVER, Grant as Entry, Grantee, NewGrant, NewScope};
 use carecord_health::error as refusal;
 use carecord_health::ids::{Id, MspId};
@@ -85,7 +86,8 @@ impl Consent {
     pub async fn run(self, output: Output, found: Found) -> Outcome<()> {
         match self.command {
             Command::Grant(by) => {
-                by.act(output, async |me, what| grant(me, &what, found).await).await
+                let granted = by.act(output, async |me, what| grant(me, &what, found).await).await;
+                granted.map_err(suggest_request)
             }
             Command::AllowWriting(by) => by.act(output, allow_writing).await,
             Command::Revoke(by) => {
@@ -159,6 +161,16 @@ async fn reader(me: &Acting, what: &What) -> Outcome<(Grantee, Role, MspId)> {
             .hint(format!("register them first: `carecord identity register {to}`"))
     })?;
     Ok((Grantee::Subject { subject }, reader.role, reader.msp))
+}
+
+/// Somebody who may not give consent most likely wants to receive it.
+fn suggest_request(failure: Failure) -> Failure {
+    if !failure.is(ROLE) {
+        return failure;
+    }
+    failure.hint(
+        "to ask a patient for access, run `carecord consent request --patient PATIENT`. To give access, act as the patient: --as USER",
+    )
 }
 
 async fn grant(me: &Acting, what: &What, found: Found) -> Outcome<()> {

@@ -123,7 +123,7 @@ fn described(error: &Error) -> Failure {
         Error::Wrap(error) => Failure::new(Code::Seal, error),
         Error::Denied { tx_id } => {
             Failure::foreign("CR-VLT-031", Exit::Denied, "no access to this record")
-                .hint("check the id with `carecord record list`: an erased, retracted or withdrawn record does not open, nor one of a stopped study. For somebody else's record, ask the patient for consent (`carecord consent grant --as PATIENT --to YOU`). In an emergency, run `carecord emergency declare REASON --patient PATIENT` before `carecord emergency open`. If the record exists, its patient sees this attempt in the audit log")
+                .hint("check with `carecord record list` that the id is a record's: an erased, retracted or withdrawn record does not open, nor one of a stopped study. For somebody else's record, ask the patient for consent with `carecord consent request --patient PATIENT`. In an emergency, run `carecord emergency declare REASON --patient PATIENT` before `carecord emergency open`. If the record exists, its patient sees this attempt in the audit log")
                 .tx(tx_id)
         }
         Error::NoKey { record } => {

@@ -19,7 +19,7 @@ use crate::output::Output;
 use crate::session::{Session, from_sdk};
 
 pub(super) const OPENABLE: Sought = Sought::new("record that you may open", "record list").if_missing(
-    "`carecord record list` shows the ids, for the same --as. If the record is not among them, ask its patient for consent: `carecord consent grant --as PATIENT --to YOU`",
+    "`carecord record list` shows the ids, for the same --as. If the record is not among them, ask its patient for consent: `carecord consent request --patient PATIENT`",
 );
 
 pub(super) struct Places {
