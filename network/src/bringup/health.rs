@@ -1,9 +1,10 @@
 //! Asking a node's operations service.
 
-use std::io::{self, Read, Write};
-use std::net::{SocketAddr, TcpStream, ToSocketAddrs};
+use std::io;
+use std::net::SocketAddr;
 use std::time::Duration;
 
+use carecord_comm::http::{Request, Service};
 use carecord_comm::{HttpsClient, TlsIdentity};
 use serde::Deserialize;
 
@@ -18,7 +19,7 @@ const TIMEOUT: Duration = Duration::from_secs(2);
 /// A portal's health check itself waits for the ledger.
 const SERVICE_TIMEOUT: Duration = Duration::from_secs(8);
 /// Metrics of a busy node are some 100 KB.
-const ANSWER_BYTES_MAX: u64 = 16 << 20;
+const ANSWER_BYTES_MAX: usize = 16 << 20;
 /// What a node tells everybody.
 const HEALTH: &str = "/healthz";
 
@@ -51,8 +52,7 @@ pub(crate) fn live(node: &NodeEntry) -> Result<(), String> {
 
 /// Whether the portal or synchronisation with this operations address is healthy; if not, why.
 pub(crate) fn service_healthy(address: SocketAddr) -> Result<(), String> {
-    let address = address.to_string();
-    verdict(connect(&address, SERVICE_TIMEOUT).and_then(|it| exchange(it, &address, HEALTH)))
+    verdict(get_text(&address.to_string(), None, SERVICE_TIMEOUT, HEALTH))
 }
 
 fn verdict(answer: io::Result<(u16, String)>) -> Result<(), String> {
@@ -69,34 +69,26 @@ fn verdict(answer: io::Result<(u16, String)>) -> Result<(), String> {
 /// Shows the client certificate of `shows`, if any.
 fn ask(node: &NodeEntry, path: &str, shows: Option<&OperationsTls>) -> io::Result<(u16, String)> {
     let address = &node.operations_address;
-    let stream = connect(address, TIMEOUT)?;
-    match &node.operations_tls {
-        None => exchange(stream, address, path),
-        Some(tls) => {
-            let client = client(tls, shows).map_err(io::Error::other)?;
-            exchange(client.connect(stream, &tls.server_name)?, address, path)
-        }
-    }
+    let Some(tls) = &node.operations_tls else { return get_text(address, None, TIMEOUT, path) };
+    let client = client(tls, shows).map_err(io::Error::other)?;
+    get_text(address, Some((&client, &tls.server_name)), TIMEOUT, path)
 }
 
-fn connect(address: &str, timeout: Duration) -> io::Result<TcpStream> {
-    let target = address.to_socket_addrs()?.next().ok_or(io::ErrorKind::AddrNotAvailable)?;
-    let stream = TcpStream::connect_timeout(&target, timeout)?;
-    stream.set_read_timeout(Some(timeout))?;
-    stream.set_write_timeout(Some(timeout))?;
-    Ok(stream)
-}
-
-fn exchange(mut stream: impl Read + Write, host: &str, path: &str) -> io::Result<(u16, String)> {
-    let request = format!("GET {path} HTTP/1.0\r\nHost: {host}\r\nConnection: close\r\n\r\n");
-    stream.write_all(request.as_bytes())?;
-    let mut answer = Vec::new();
-    stream.take(ANSWER_BYTES_MAX).read_to_end(&mut answer)?;
-    let answer = String::from_utf8_lossy(&answer);
-    let status = answer.split(' ').nth(1).and_then(|status| status.parse().ok());
-    let body = answer.split_once("\r\n\r\n").map_or("", |(_, body)| body);
-    let status = status.ok_or_else(|| io::Error::other("not an HTTP answer"))?;
-    Ok((status, body.to_owned()))
+fn get_text(
+    address: &str,
+    tls: Option<(&HttpsClient, &str)>,
+    timeout: Duration,
+    path: &str,
+) -> io::Result<(u16, String)> {
+    let service = Service {
+        address,
+        tls,
+        connect_timeout: timeout,
+        timeout,
+        body_bytes_max: ANSWER_BYTES_MAX,
+    };
+    let response = service.send(&Request::new("GET", path))?;
+    Ok((response.status, String::from_utf8_lossy(&response.body).into_owned()))
 }
 
 fn client(tls: &OperationsTls, shows: Option<&OperationsTls>) -> Outcome<HttpsClient> {

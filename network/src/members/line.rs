@@ -39,10 +39,10 @@ pub async fn line(address: &str) -> Line {
     }
 }
 
-/// Describes the failure of a blocking socket, whose timeout the system calls "resource temporarily unavailable".
+/// Describes the failure of a request to a node or a service.
 pub(crate) fn socket_failure(error: &std::io::Error) -> String {
     match error.kind() {
-        ErrorKind::WouldBlock => "does not answer: it may be paused or overloaded".to_owned(),
+        ErrorKind::TimedOut => "does not answer: it may be paused or overloaded".to_owned(),
         _ => error.to_string().to_lowercase(),
     }
 }

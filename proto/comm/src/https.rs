@@ -9,6 +9,7 @@ use std::{
 };
 
 use rustls::{ClientConfig, ClientConnection, StreamOwned, pki_types::ServerName};
+use tokio_rustls::{TlsConnector, client::TlsStream};
 
 use crate::{
     Error, TlsIdentity,
@@ -40,6 +41,15 @@ impl HttpsClient {
         Ok(StreamOwned::new(towards(server_name, Arc::clone(&self.config))?, stream))
     }
 
+    /// The same for [`crate::http`], which waits for the handshake.
+    pub(crate) async fn handshake(
+        &self,
+        stream: tokio::net::TcpStream,
+        server_name: &str,
+    ) -> io::Result<TlsStream<tokio::net::TcpStream>> {
+        TlsConnector::from(Arc::clone(&self.config)).connect(parse(server_name)?, stream).await
+    }
+
     /// The handshake alone, with a listener of any protocol.
     pub fn greet(&self, mut stream: TcpStream, server_name: &str) -> io::Result<()> {
         let mut config = ClientConfig::clone(&self.config);
@@ -52,7 +62,10 @@ impl HttpsClient {
 }
 
 fn towards(server_name: &str, config: Arc<ClientConfig>) -> io::Result<ClientConnection> {
-    let name = ServerName::try_from(server_name.to_owned())
-        .map_err(|error| io::Error::new(io::ErrorKind::InvalidInput, error))?;
-    ClientConnection::new(config, name).map_err(io::Error::other)
+    ClientConnection::new(config, parse(server_name)?).map_err(io::Error::other)
+}
+
+fn parse(server_name: &str) -> io::Result<ServerName<'static>> {
+    ServerName::try_from(server_name.to_owned())
+        .map_err(|error| io::Error::new(io::ErrorKind::InvalidInput, error))
 }

@@ -11,6 +11,8 @@ mod counted;
 pub mod dial;
 mod fairness;
 mod gathered;
+#[doc(hidden)]
+pub mod http;
 mod https;
 mod identity;
 mod in_turn;
