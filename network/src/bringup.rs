@@ -33,17 +33,17 @@ mod stop;
 pub(crate) mod unfinished;
 
 pub use crate::clock::now_unix_s;
+pub(crate) use cas::tls as ca_tls;
 pub use cas::{add as add_ca, add_all as add_cas};
-pub(crate) use cas::{registrar as ca_registrar, tls as ca_tls};
 pub(crate) use credentials::{
-    CA_DAYS, enrol, failure as ca_failure, hosts as tls_hosts, load as load_cas,
-    passphrase as ca_passphrase, passphrase_of as ca_passphrase_of, tree as tree_of,
+    CA_DAYS, enrol, hosts as tls_hosts, load as load_cas, passphrase as ca_passphrase,
+    passphrase_of as ca_passphrase_of, tree as tree_of,
 };
 pub use deploy::deploy;
 pub(crate) use files::{save, user_entry};
 pub(crate) use genesis::settings as genesis_settings;
 pub use health::get as http_get;
-pub(crate) use health::{degraded, healthy, live, service_healthy};
+pub(crate) use health::{LIVENESS, degraded, healthy, live, service_healthy};
 pub use init::init;
 pub(crate) use init::init_demo;
 pub use newcomer::{add_nodes, add_organisation};
@@ -54,6 +54,5 @@ pub use restart::{renew_process, restart};
 pub use retire::retire;
 pub use start::{start, start_node, waiting};
 pub use status::{NodeStatus, Status, status};
-pub(crate) use stop::stop_with_services;
 pub use stop::{stop, stop_nodes};
 pub(crate) use unfinished::refuse_old_folder;

@@ -97,7 +97,7 @@ impl CatchUp {
             let missed = Missed::read(&session, msp_id, &marker).await?;
             last_restore::record(session.dir().root())?;
             let mut outcomes = cas.iter().map(|ca| ca.catch_up(&missed.used, &missed.revoked));
-            outcomes.try_for_each(|it| it.map_err(crate::node::ca::failure))
+            outcomes.try_for_each(|it| it.map_err(crate::membership::failure))
         })
         .await;
     }

@@ -2,6 +2,8 @@
 //!
 //! Place in the flow: a node tells by this how long its certificates last, `carecord cert` shows and checks them.
 
+pub(crate) mod renewal_date;
+
 use std::path::{Path, PathBuf};
 
 use serde::Serialize;
@@ -12,6 +14,9 @@ use x509_parser::prelude::FromDer;
 use x509_parser::revocation_list::CertificateRevocationList;
 
 use crate::state::{UserEntry, read_credential};
+
+/// Days that a renewed certificate holds, as one of bring-up.
+pub const DAYS: u32 = 365;
 
 /// Larger files are no certificates.
 const MAX_FILE_BYTES: u64 = 1 << 20;

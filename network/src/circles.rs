@@ -18,9 +18,9 @@ use crate::chaincodes::{self, Deployment};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::output::Output;
+use crate::people;
 use crate::session::Session;
 use crate::state::{ChaincodeEntry, ChannelEntry, alone, read_credential};
-use crate::{configuring, people};
 
 pub use hosts::{draft, join};
 
@@ -85,7 +85,7 @@ async fn make(session: &Session, parent: &str, sides: [&str; 2]) -> Outcome<()> 
             organisations,
             orderers,
         };
-        configuring::create_channel(&session, &entry, PATIENCE).await?;
+        crate::new_channel::create_channel(&session, &entry, PATIENCE).await?;
     }
     let session = Session::open(dir.root())?;
     chaincodes::deploy(

@@ -5,11 +5,10 @@
 //! ```
 //!
 //! Place in the flow: `carecord channel`, `org`, `orderer` and checks that change a running network go through
-//! [`change`], or through its steps one by one where the signatures come from several machines.
+//! `reconfiguration::change`, or through these steps one by one where the signatures come from several machines.
 
 mod adopt;
 mod changes;
-mod channel;
 mod collect;
 pub mod consenters;
 mod danger;
@@ -22,7 +21,6 @@ mod kept;
 pub(crate) mod msps;
 pub mod organisation;
 mod read;
-pub mod recovery;
 mod revoke;
 mod submit;
 
@@ -40,7 +38,6 @@ use crate::state::{ChannelEntry, NodeEntry, UserEntry};
 
 pub use adopt::adopt;
 pub use changes::changes;
-pub use channel::create_channel;
 pub use collect::{envelope, sign, signer_of};
 pub use danger::{dangers, refuse_dangers};
 pub use explain::missing;
@@ -53,6 +50,10 @@ pub use read::{Current, current, follow, genesis, history, join_block};
 pub(crate) use revoke::{SUPERSEDED, UNSPECIFIED, crl_entries, revocation_list_with_reason};
 pub use revoke::{is_listed, lists, put_list, revocation_list};
 pub use submit::{broadcast, submit};
+
+pub use crate::{
+    new_channel::create_channel, quorum_recovery as recovery, reconfiguration::change,
+};
 
 /// Where and by whom a configuration is changed.
 pub struct Change<'a> {
@@ -77,21 +78,8 @@ pub struct Changed {
     pub sequence: u64,
 }
 
-/// Reads the configuration, edits it, signs and submits the update, and waits until it is in force.
-///
-/// The channel's home channels then get its new membership.
-pub async fn change(
-    session: &Session,
-    change: &Change<'_>,
-    edit: impl FnOnce(&mut ConfigGroup) -> Outcome<()>,
-) -> Outcome<Changed> {
-    let changed = change_one(session, change, edit).await?;
-    crate::homes::members::follow(session, change.channel).await;
-    Ok(changed)
-}
-
-/// [`change`] on that channel alone.
-async fn change_one(
+/// Reads one channel's configuration, edits it, signs and submits the update, and waits until it is in force.
+pub(crate) async fn change_one(
     session: &Session,
     change: &Change<'_>,
     edit: impl FnOnce(&mut ConfigGroup) -> Outcome<()>,
@@ -115,20 +103,6 @@ async fn change_one(
     let nodes: Vec<&NodeEntry> =
         change.nodes.iter().filter(|node| gets_blocks(&current, node)).copied().collect();
     settle(session, channel, first, &envelope, &current, &nodes, change.patience).await
-}
-
-/// Like [`change`], and repeats the edit once if another update came first. Nodes refresh an MSP's CRL at any time.
-pub(crate) async fn change_or_retry(
-    session: &Session,
-    wanted: &Change<'_>,
-    edit: impl Fn(&mut ConfigGroup) -> Outcome<()>,
-) -> Outcome<Changed> {
-    match Box::pin(change(session, wanted, &edit)).await {
-        Err(failure) if failure.code() == Code::ConfigConflict.text() => {
-            Box::pin(change(session, wanted, &edit)).await
-        }
-        outcome => outcome,
-    }
 }
 
 /// Whether the channel's configuration lets `node` have its blocks: orderers, and peers of its members.

@@ -25,8 +25,8 @@ pub(crate) fn write(file: &NetworkFile) -> Outcome<()> {
         let path = |ending| own.msp_dir.with_file_name(format!("connection-{name}.{ending}"));
         let _lock = alone(&own.tls_ca_file)?;
         let profile = for_discovery(file, own)?;
-        crate::roots::write_changed(&path("json"), &format!("{profile:#}\n"))?;
-        crate::roots::write_changed(&path("yaml"), &yaml(&profile))?;
+        crate::documents::write_changed(&path("json"), &format!("{profile:#}\n"))?;
+        crate::documents::write_changed(&path("yaml"), &yaml(&profile))?;
     }
     Ok(())
 }

@@ -160,7 +160,7 @@ pub(crate) fn await_starter() {
     }
     supervisor::record(&pid_file);
     if let Ok(directory) = File::open(directory_of(&pid_file)) {
-        crate::node::background::spawn("deletion-watch", move || end_when_deleted(&directory));
+        crate::background::spawn("deletion-watch", move || end_when_deleted(&directory));
     }
 }
 

@@ -13,9 +13,7 @@ mod charter;
 mod draft;
 mod join;
 mod member;
-pub(crate) mod paper;
 mod wait;
-pub mod words;
 
 pub use admit::{admit, news};
 pub use card::Card;
@@ -29,3 +27,5 @@ pub use member::{Member, check_host};
 pub(crate) use member::{Orderer, is_loopback};
 pub(crate) use wait::caught_up;
 pub use wait::wait;
+
+pub use crate::words;

@@ -22,9 +22,6 @@ use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::state::{NetworkFile, NodeEntry};
 
-/// The vault's key for break-glass access, below a peer's data directory. All replicas have the same one.
-pub(crate) const CUSTODIAN_KEY: &str = "vault/custodian.key";
-
 /// Whether this host was the organisation's first. Only that one runs the CA service.
 pub(crate) fn is_original(file: &NetworkFile) -> bool {
     file.nodes_of("ca").next().is_some()

@@ -10,7 +10,7 @@ use zeroize::Zeroizing;
 
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node::config::NodeConfig;
+use crate::node_config::NodeConfig;
 use crate::state::{NetworkFile, read_credential};
 
 const RETRIES: usize = 5;

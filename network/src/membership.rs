@@ -3,11 +3,11 @@
 use carecord_ca::client::{Client, ClientError, Credential, EnrollOptions, Enrollment, MspNames};
 use carecord_ca::client::{read_msp, write_msp};
 
-use crate::bringup::{ca_registrar, now_unix_s};
+use crate::bringup::now_unix_s;
+use crate::ca_registrar;
 use crate::certificates::Certificate;
 use crate::codes::Code;
 use crate::error::{Exit, Failure, Outcome};
-use crate::node::ca::failure;
 use crate::state::{NetworkFile, NodeEntry, read_credential, read_text};
 
 /// Fabric-CA's number for a proof that does not hold.
@@ -41,7 +41,8 @@ pub fn registrar(node: &NodeEntry) -> Outcome<Credential> {
         std::fs::File::open(ca_registrar::secret(node)).and_then(|file| file.lock().map(|()| file));
     if let Ok(credential) = read_msp(&folder)
         && let Some(own) = Certificate::of_pem(credential.certificate_pem.as_bytes()).first()
-        && (own.not_before_unix_s..crate::renewal::renews_at(own)).contains(&now_unix_s())
+        && (own.not_before_unix_s..crate::certificates::renewal_date::renews_at(own))
+            .contains(&now_unix_s())
     {
         return Ok(credential);
     }
@@ -69,5 +70,25 @@ pub fn said(error: ClientError) -> Failure {
             .hint("the registrar may not assign this type, affiliation, attribute or role, or it does not exist. The CA's log has the reason"),
         ClientError::Refused { .. } => Failure::new(Code::CaRefused, error),
         ClientError::Credential(_) => Failure::new(Code::Certificate, error),
+    }
+}
+
+/// A failure of the service as its operator sees it.
+pub(crate) fn failure(error: carecord_ca::Error) -> Failure {
+    use carecord_ca::Error;
+    match error {
+        Error::File { path, source } => Failure::file(&path, &source),
+        Error::Store(reason) => Failure::new(Code::CaStore, reason).hint(
+            "check whether another process is using it. If it is damaged, restore the CA's data from a backup",
+        ),
+        _ if crate::hsm::is_cause(&error) => crate::hsm::failure(error),
+        Error::Config { .. } => Failure::new(Code::CaConfig, error),
+        Error::Authority { ref reason, .. } if reason.contains("passphrase") => {
+            Failure::new(Code::CaPassphrase, error).hint(format!(
+                "set {} or passphrase_file to the passphrase that the key was encrypted under",
+                carecord_ca::service::PASSPHRASE_VARIABLE
+            ))
+        }
+        other => Failure::new(Code::Authority, other),
     }
 }

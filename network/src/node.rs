@@ -4,12 +4,9 @@
 //! orderer or peer, and ends it gracefully on SIGTERM or Ctrl-C.
 
 pub(crate) mod application;
-pub(crate) mod background;
 mod backups;
 pub mod ca;
 mod channel_info;
-pub mod config;
-pub(crate) mod data;
 mod expiry;
 pub(crate) mod failure;
 mod files;
@@ -23,7 +20,6 @@ mod moves;
 mod operations;
 mod orderer;
 mod peer;
-mod place;
 mod reach;
 mod read_back;
 mod reload;
@@ -35,4 +31,6 @@ mod vault_blocks;
 mod vault_key;
 mod watch;
 
-pub use run::{Kind, run, run_with};
+pub use run::{run, run_with};
+
+pub use crate::node_config::{self as config, Kind};

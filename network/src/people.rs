@@ -59,14 +59,14 @@ pub fn enrol_all(
     }
     let tree = if entry.role == "orderer" { Tree::Orderers } else { Tree::Peers };
     let folder = OrganisationFolder::new(&dir.organizations(), tree, &entry.domain)
-        .map_err(crate::bringup::ca_failure)?;
-    let ca = crate::bringup::load_cas(&folder).map_err(crate::bringup::ca_failure)?;
+        .map_err(crate::membership::failure)?;
+    let ca = crate::bringup::load_cas(&folder).map_err(crate::membership::failure)?;
     let now = crate::bringup::now_unix_s();
     let mut users = Vec::with_capacity(people.len());
     for person in people {
         check_new_name(&file, &person.name)?;
         contacts::refuse_taken(dir, &person.name, None)?;
-        let member = enrol(&ca, &folder, person, now).map_err(crate::bringup::ca_failure)?;
+        let member = enrol(&ca, &folder, person, now).map_err(crate::membership::failure)?;
         let tls_ca = folder.tls_ca_certificate();
         let user = user_entry(&entry.name, &entry.msp_id, tls_ca, person, &member);
         file.users.push(user.clone());

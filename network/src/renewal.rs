@@ -27,7 +27,6 @@ mod pass;
 mod person;
 mod replaced;
 mod revoked;
-mod schedule;
 pub(crate) mod settings;
 mod taken;
 #[cfg(test)]
@@ -36,11 +35,12 @@ mod tests;
 use carecord_ca::Organisation;
 use carecord_ca::layout::{MemberFolder, OrganisationFolder};
 
-use crate::bringup::{ca_failure, load_cas, tls_hosts};
+use crate::bringup::{load_cas, tls_hosts};
 use crate::certificates::Certificate;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node::config::NodeConfig;
+use crate::membership::failure as ca_failure;
+use crate::node_config::NodeConfig;
 use crate::pairs;
 use crate::session::Session;
 use crate::state::NodeEntry;
@@ -62,11 +62,10 @@ pub use person::user;
 pub use replaced::is_replaced;
 pub use revoked::{Revoked, revoke};
 pub(crate) use revoked::{has_revoked_tls, mark_revoked, revoked_among, unlisted_tls};
-pub use schedule::renews_at;
 pub(crate) use settings::Settings;
 
-/// Days that a renewed certificate holds, as one of bring-up.
-pub const DAYS: u32 = 365;
+pub use crate::certificates::DAYS;
+pub use crate::certificates::renewal_date::renews_at;
 
 const ORDERER: &str = "orderer";
 const CA: &str = "ca";

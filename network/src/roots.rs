@@ -8,13 +8,10 @@
 
 mod channels;
 mod extend;
-mod leaves;
 mod pending;
-mod record;
 mod steps;
-mod trust;
 
 pub(crate) use extend::{EXTENSION_DAYS, backdate_early, certificate_files, extend_expired};
-pub(crate) use record::Phase;
 pub(crate) use steps::{Retirement, Rotation};
-pub(crate) use trust::{follow_channel, unpin_roles, write_changed};
+
+pub(crate) use crate::trusted_roots::record::Phase;

@@ -8,12 +8,13 @@ mod start;
 mod status;
 
 use std::net::{SocketAddr, TcpListener};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use carecord_monitoring::Registry;
 use carecord_monitoring::operations::{Probe, serve, service_routes};
 use serde_json::{Value, json};
 
+use crate::bringup::scrape::{services_directory, target_files};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::state::{NetworkDir, replace_file};
@@ -31,20 +32,6 @@ pub(crate) struct Service {
     organisation: String,
     role: &'static str,
     pub(crate) name: String,
-}
-
-/// The directory of an organisation's target files below `root`.
-pub(crate) fn directory(root: &Path, organisation: &str) -> PathBuf {
-    root.join("services").join(organisation)
-}
-
-/// The target files in it.
-pub(crate) fn target_files(root: &Path, organisation: &str) -> Vec<PathBuf> {
-    let entries = std::fs::read_dir(directory(root, organisation)).into_iter().flatten().flatten();
-    let mut files = Vec::from_iter(entries.map(|entry| entry.path()));
-    files.retain(|path| path.extension().is_some_and(|it| it == "json"));
-    files.sort();
-    files
 }
 
 impl Service {
@@ -76,7 +63,7 @@ impl Service {
     }
 
     pub(crate) fn target_file(&self) -> PathBuf {
-        directory(self.dir.root(), &self.organisation).join(format!("{}.json", self.name))
+        services_directory(self.dir.root(), &self.organisation).join(format!("{}.json", self.name))
     }
 
     /// The recorded operations address.

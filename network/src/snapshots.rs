@@ -23,15 +23,14 @@ use tonic::transport::Channel;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node::config::NodeConfig;
+use crate::node_config::NodeConfig;
+use crate::node_data::LEDGERS;
 use crate::process::Process;
 use crate::session::Session;
 use crate::state::NodeEntry;
 
 /// Finished snapshots below a peer's data.
 const COMPLETED: &str = "snapshots/completed";
-/// Ledgers below a peer's data.
-pub(crate) const LEDGERS: &str = "ledgers";
 const NONCE_BYTES: usize = 24;
 const POLL: Duration = Duration::from_millis(100);
 const JOIN_PATIENCE: Duration = Duration::from_secs(3_600);

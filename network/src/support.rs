@@ -15,7 +15,7 @@ use crate::bringup::http_get;
 use crate::clock::{moment, now_unix_s};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node::config::NodeConfig;
+use crate::node_config::NodeConfig;
 use crate::process::Process;
 use crate::scan::{self, Class, Terms};
 use crate::state::{NetworkFile, NodeEntry, replace_secret};

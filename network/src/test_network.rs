@@ -6,15 +6,15 @@ mod ca_variant;
 
 use std::net::Ipv4Addr;
 
-use crate::bringup::ca_registrar;
+use crate::ca_registrar;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node::config::NodeConfig;
+use crate::node_config::NodeConfig;
 use crate::state::host::host_of;
 use crate::state::{NetworkFile, NodeEntry, replace_file, replace_secret};
 use crate::topology::is_loopback;
 
-pub(crate) use ca_variant::{enrol_admins, is_root_link, link_files};
+pub(crate) use ca_variant::{enrol_admins, link_files};
 
 /// The registrar's secret that Fabric's samples have in their code.
 const SECRET: &str = "adminpw";

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node::config::NodeConfig;
+use crate::node_config::NodeConfig;
 use crate::session::{Session, from_sdk};
 use crate::state::{NetworkFile, NodeEntry};
 

@@ -14,8 +14,8 @@ use super::sources::{self, Kind, LOST_AND_FOUND};
 use super::{ARCHIVE, CHANNELS, MSP, ROWS, TLS, rows};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node::config::NodeConfig;
-use crate::node::data::is_database;
+use crate::node_config::NodeConfig;
+use crate::node_data::is_database;
 use crate::state::NodeEntry;
 
 /// Private keys of an MSP folder.

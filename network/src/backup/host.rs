@@ -8,7 +8,7 @@ use super::{CUSTODIAN_KEY, DATA, Job, Listed, pieces, sources};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::hsm;
-use crate::node::config::NodeConfig;
+use crate::node_config::NodeConfig;
 use crate::state::{NetworkDir, NetworkFile, NodeEntry};
 
 /// The role in the manifest of a host's backup.

@@ -17,7 +17,7 @@ use super::{
 use crate::bringup;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node::config::NodeConfig;
+use crate::node_config::NodeConfig;
 use crate::state::{NetworkDir, NetworkFile};
 
 /// What was restored, schema `carecord.restore/v1`.

@@ -11,9 +11,9 @@ use carecord_proto::{block, content};
 
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node::config::NodeConfig;
-use crate::node::data::is_database;
-use crate::snapshots::LEDGERS;
+use crate::node_config::NodeConfig;
+use crate::node_data::LEDGERS;
+use crate::node_data::is_database;
 use crate::state::NodeEntry;
 
 /// A file system creates this in its root, readable only by root.

@@ -9,8 +9,8 @@ use super::Manifest;
 use super::manifest::MANIFEST;
 use super::schedule::Settings;
 use crate::clock::{is_in_future, now_unix_s};
+use crate::documents::own_card;
 use crate::error::{Failure, Outcome};
-use crate::founding::Card;
 use crate::state::{NetworkDir, read_text, remove_if_present, replace_file};
 
 /// In the host directory. It holds a time in Unix seconds.
@@ -124,7 +124,7 @@ fn recorded(dir: &NetworkDir) -> Option<i64> {
 }
 
 fn created(dir: &NetworkDir) -> Option<i64> {
-    let modified = std::fs::metadata(Card::own_file(dir)).and_then(|it| it.modified()).ok()?;
+    let modified = std::fs::metadata(own_card(dir)).and_then(|it| it.modified()).ok()?;
     modified.duration_since(UNIX_EPOCH).ok()?.as_secs().try_into().ok()
 }
 

@@ -8,10 +8,12 @@ use carecord_ca::layout::{OrganisationFolder, Tree};
 use carecord_ca::service::{CaConfig, KeyFiles, Limits, RegistrarConfig};
 use carecord_ca::{Cost, Issued, Organisation, Validity, make_secret};
 
-use super::credentials::{failure, hosts, load};
+use super::credentials::{hosts, load};
 use super::{ports, save};
+use crate::ca_registrar;
 use crate::error::Outcome;
-use crate::node::config::{LogConfig, NodeConfig, OperationsTlsConfig, TlsConfig};
+use crate::membership::failure;
+use crate::node_config::{LogConfig, NodeConfig, OperationsTlsConfig, TlsConfig};
 use crate::output::Output;
 use crate::state::host::host_of;
 use crate::state::{
@@ -24,34 +26,6 @@ use crate::topology::{CaSettings, Settings, Topology};
 pub(crate) const ROLE: &str = "ca";
 const HOST: &str = "127.0.0.1";
 const TLS_DAYS: u32 = 365;
-
-/// The first registrar of a CA node.
-pub(crate) mod registrar {
-    use super::{NodeConfig, NodeEntry, Outcome, PathBuf, own};
-
-    /// Enrolment id, unless the topology names another.
-    pub(super) const ID: &str = "admin";
-
-    /// The enrolment id in the node's configuration.
-    pub(crate) fn id(node: &NodeEntry) -> Outcome<String> {
-        let ca = NodeConfig::load(&node.config_file)?.cas.into_iter().next();
-        Ok(ca.and_then(|ca| ca.registrar).map_or_else(|| ID.to_owned(), |it| it.id))
-    }
-
-    /// File with the secret.
-    pub(crate) fn secret(node: &NodeEntry) -> PathBuf {
-        own(&node.config_file).join("registrar.secret")
-    }
-
-    /// MSP folder, once it is enrolled.
-    pub(crate) fn msp(node: &NodeEntry) -> PathBuf {
-        own(&node.config_file).join("registrar").join("msp")
-    }
-}
-
-fn own(config_file: &Path) -> &Path {
-    config_file.parent().unwrap_or(config_file)
-}
 
 /// Adds a CA for every organisation that has none.
 pub fn add_all(dir: &NetworkDir, file: NetworkFile, output: Output) -> Outcome<NetworkFile> {
@@ -171,7 +145,7 @@ pub(super) fn make(
         .map_err(failure)?;
     let node = node_entry(dir, file, organisation, &folder, name, addresses)?;
     write_tls(dir, &folder, &node)?;
-    write_secret(&registrar::secret(&node))?;
+    write_secret(&ca_registrar::secret(&node))?;
     node_config(&node, organisation, &folder, roles).save(&node.config_file)?;
     Ok(node)
 }
@@ -235,13 +209,13 @@ fn node_config(
         roles,
         affiliations: Vec::new(),
         registrar: Some(RegistrarConfig {
-            id: registrar::ID.to_owned(),
-            secret_file: registrar::secret(node),
+            id: ca_registrar::ID.to_owned(),
+            secret_file: ca_registrar::secret(node),
         }),
         limits: Limits::default(),
         secret_cost: Cost::default(),
     };
-    let tls = own(&node.config_file).join("tls");
+    let tls = node.config_file.with_file_name("tls");
     let mut config = NodeConfig::of_ca(&node.name, &organisation.msp_id, &node.address, ca);
     config.msp_dir = organisation.msp_dir.clone();
     config.data_dir = node.data_dir.clone();

@@ -9,8 +9,9 @@ use carecord_ca::{Error, NodeRole, Organisation, Person, Validity, pseudonym};
 use carecord_msp::keystore::pkcs11::Token;
 use zeroize::Zeroizing;
 
-use crate::error::{Failure, Outcome};
-use crate::node::config::NodeConfig;
+use crate::error::Outcome;
+use crate::membership::failure;
+use crate::node_config::NodeConfig;
 use crate::state::NetworkDir;
 use crate::topology::{self, OrganisationRole, Topology};
 
@@ -39,11 +40,6 @@ pub(super) fn make(topology: &Topology, organizations: &Path, now: i64) -> Outco
         .map(|it| make_organisation(token.as_ref(), topology, it, organizations, now))
         .collect::<Result<_, _>>()
         .map_err(failure)
-}
-
-/// A failure of the CA library as the user sees it.
-pub(crate) fn failure(error: Error) -> Failure {
-    crate::node::ca::failure(error)
 }
 
 /// The passphrase that CAs' keys are encrypted under, if the operator has set one.

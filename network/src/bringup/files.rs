@@ -6,7 +6,7 @@ use super::credentials::Made;
 use super::genesis::Parts;
 use super::ports::Addresses;
 use crate::error::Outcome;
-use crate::node::config::{LogConfig, NodeConfig, OperationsTlsConfig, TlsConfig};
+use crate::node_config::{LogConfig, NodeConfig, OperationsTlsConfig, TlsConfig};
 use crate::state::{
     ChaincodeEntry, ChannelEntry, NetworkDir, NetworkFile, NodeEntry, OperationsTls,
     OrganisationEntry, SCHEMA, UserEntry,
@@ -81,7 +81,7 @@ fn node_config(
     let folder = made(parts, &node.organisation)
         .folder
         .node(&node.name)
-        .map_err(super::credentials::failure)?;
+        .map_err(crate::membership::failure)?;
     let channels = parts.topology.channels.iter().filter(|channel| match node.role {
         OrganisationRole::Orderer => channel.orderers.contains(&node.name),
         OrganisationRole::Peer => channel.organisations.contains(&node.organisation),

@@ -148,7 +148,7 @@ impl Parts<'_> {
                 let folder = self
                     .folder(self.topology.organisation(&node.organisation))
                     .node(name)
-                    .map_err(super::credentials::failure)?;
+                    .map_err(crate::membership::failure)?;
                 let certificate = read_credential(&folder.tls_certificate())?;
                 Ok(Consenter {
                     host: host.to_owned(),

@@ -11,7 +11,6 @@ use serde::Deserialize;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::members::socket_failure;
-use crate::node::liveness;
 use crate::session::unusable;
 use crate::state::{NodeEntry, OperationsTls, read_credential};
 
@@ -22,6 +21,8 @@ const SERVICE_TIMEOUT: Duration = Duration::from_secs(8);
 const ANSWER_BYTES_MAX: usize = 16 << 20;
 /// What a node tells everybody.
 const HEALTH: &str = "/healthz";
+/// The component of `/healthz` that `carecord node health --live` reads.
+pub(crate) const LIVENESS: &str = "liveness";
 
 /// GET of `path` at the operations service of `node`, with the client certificate that it asks for: status and body.
 pub fn get(node: &NodeEntry, path: &str) -> io::Result<(u16, String)> {
@@ -45,8 +46,7 @@ pub(crate) fn degraded(reason: &str) -> Option<Failure> {
 /// Whether the node answers its health check, and does not say that it is stuck. It may be unhealthy in other ways.
 pub(crate) fn live(node: &NodeEntry) -> Result<(), String> {
     let (_, body) = ask(node, HEALTH, None).map_err(|error| socket_failure(&error))?;
-    let stuck =
-        failed_checks(&body).into_iter().find(|check| check.component == liveness::COMPONENT);
+    let stuck = failed_checks(&body).into_iter().find(|check| check.component == LIVENESS);
     stuck.map_or(Ok(()), |check| Err(check.reason))
 }
 

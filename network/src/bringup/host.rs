@@ -9,8 +9,8 @@ use super::ports::Addresses;
 use super::{cas, credentials, files, now_unix_s, save, unfinished};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node::Kind;
-use crate::node::config::NodeConfig;
+use crate::node_config::Kind;
+use crate::node_config::NodeConfig;
 use crate::state::host::{SCHEMA, host_of};
 use crate::state::{NetworkDir, NetworkFile, NodeEntry};
 use crate::topology::{Node, Organisation, OrganisationRole, Topology, User};
@@ -105,7 +105,7 @@ pub(crate) fn make_further(
         &dir.organizations(),
         now_unix_s(),
     );
-    let file = plan.place.write(dir, &topology, &[made.map_err(credentials::failure)?])?;
+    let file = plan.place.write(dir, &topology, &[made.map_err(crate::membership::failure)?])?;
     let file = NetworkFile { schema: SCHEMA.to_owned(), ..file };
     finish(&file)?;
     save(dir, &file)?;
@@ -145,7 +145,8 @@ pub fn add_orderer(dir: &NetworkDir, name: &str) -> Outcome<()> {
     );
     let made =
         credentials::more_nodes(&topology, &organisation, &dir.organizations(), now_unix_s());
-    file.nodes.extend(place.write(dir, &topology, &[made.map_err(credentials::failure)?])?.nodes);
+    file.nodes
+        .extend(place.write(dir, &topology, &[made.map_err(crate::membership::failure)?])?.nodes);
     save(dir, &file)
 }
 

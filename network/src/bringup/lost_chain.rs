@@ -13,10 +13,10 @@ use carecord_proto::common::Block;
 
 use crate::configuring;
 use crate::error::{Failure, Outcome};
-use crate::node::config::NodeConfig;
+use crate::node_config::NodeConfig;
+use crate::node_data::LEDGERS;
 use crate::output::Output;
 use crate::process::Process;
-use crate::snapshots::LEDGERS;
 use crate::state::{ChannelEntry, NetworkFile, NodeEntry};
 
 /// A peer's block log, below the directory of the channel's ledger.

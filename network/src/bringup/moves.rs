@@ -4,22 +4,18 @@
 //! moves is noted first and forgotten last, so any later `up` finishes what one that broke off has begun.
 
 use std::path::PathBuf;
-use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 
 use super::{ports, save, waiting};
 use crate::codes::Code;
-use crate::configuring::{self, Change, consenters, organisation};
 use crate::error::{Failure, Outcome};
-use crate::node::config::NodeConfig;
-use crate::session::Session;
+use crate::node_config::NodeConfig;
 use crate::state::{ChannelEntry, NetworkDir, NetworkFile, NodeEntry, read_text, replace_file};
 
 const FILE: &str = "moves.json";
 const NEEDED: &str =
     "as an orderer can get another port only while most of its channel's keep theirs";
-const PAUSE: Duration = Duration::from_millis(250);
 
 /// One address that gives way to another.
 #[derive(Debug, Serialize, Deserialize)]
@@ -78,26 +74,6 @@ pub(crate) fn write_down(dir: &NetworkDir, file: &mut NetworkFile) -> Outcome<Ve
     Ok(moves)
 }
 
-/// Tells the channels, whose nodes run.
-pub(crate) async fn announce(session: &Session, moves: &[Move], patience: Duration) -> Outcome<()> {
-    let deadline = Instant::now() + patience;
-    for channel in &session.file().channels {
-        let nodes = configuring::nodes_of(session, channel);
-        for one in moves.iter().filter(|one| nodes.iter().any(|node| node.name == one.node)) {
-            // The orderers were just started, and may have no leader yet.
-            while let Err(failure) = one.announce(session, channel, patience).await {
-                if Instant::now() >= deadline {
-                    return Err(failure);
-                }
-                tokio::time::sleep(PAUSE).await;
-            }
-        }
-    }
-    // A note that stays does no harm: all of it is found done the next time.
-    let _ = std::fs::remove_file(noted(session.dir()));
-    Ok(())
-}
-
 /// Whether too few orderers of one of its channels are where the others look for them, to agree on its new address.
 fn is_needed(file: &NetworkFile, node: &NodeEntry, unannounced: &[Move]) -> bool {
     let is_ousted =
@@ -114,7 +90,7 @@ fn is_needed(file: &NetworkFile, node: &NodeEntry, unannounced: &[Move]) -> bool
     })
 }
 
-fn noted(dir: &NetworkDir) -> PathBuf {
+pub(crate) fn noted(dir: &NetworkDir) -> PathBuf {
     dir.root().join(FILE)
 }
 
@@ -140,28 +116,5 @@ impl Move {
         let all = always.into_iter().chain(others.into_iter().flatten());
         all.filter(|address| **address == self.from).for_each(|it| it.clone_from(&self.to));
         config.save(&node.config_file)
-    }
-
-    async fn announce(
-        &self,
-        session: &Session,
-        channel: &ChannelEntry,
-        patience: Duration,
-    ) -> Outcome<()> {
-        let node = session.file().node(&self.node)?;
-        let signers = &configuring::administrators(session, channel)?;
-        let mut nodes = configuring::nodes_of(session, channel);
-        nodes.retain(|node| node.role == "peer");
-        let change =
-            Change { channel: &channel.name, signers, nodes: &nodes, patience, force: false };
-        let moved = (self.from.as_str(), self.to.as_str());
-        let changed = configuring::change(session, &change, |root| match node.role.as_str() {
-            "orderer" => consenters::readdress(root, &node.organisation, moved),
-            _ => organisation::readdress(root, &node.organisation, moved),
-        });
-        match changed.await {
-            Err(failure) if failure.code() != Code::ConfigSame.text() => Err(failure),
-            _ => Ok(()),
-        }
     }
 }

@@ -13,7 +13,7 @@ use super::genesis::Parts;
 use super::{files, ports, save};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node::config::NodeConfig;
+use crate::node_config::NodeConfig;
 use crate::state::{NetworkDir, NetworkFile, NodeEntry};
 use crate::topology::{Node, Topology};
 
@@ -35,7 +35,7 @@ pub fn add_organisation(dir: &NetworkDir, newcomer: &Topology) -> Outcome<Networ
         credentials::tree(organisation.role),
         &organisation.domain,
     )
-    .map_err(credentials::failure)?;
+    .map_err(crate::membership::failure)?;
     let mut made = || {
         let made = credentials::make(newcomer, &dir.organizations(), now)?;
         write(dir, &mut file, newcomer, &made, now)
@@ -59,7 +59,7 @@ pub fn add_nodes(dir: &NetworkDir, newcomer: &Topology) -> Outcome<NetworkFile> 
             credentials::more_nodes(newcomer, organisation, &dir.organizations(), now)
         })
         .collect::<Result<Vec<Made>, _>>()
-        .map_err(credentials::failure)?;
+        .map_err(crate::membership::failure)?;
     let (organisations, users) = (file.organisations.clone(), file.users.clone());
     write(dir, &mut file, newcomer, &made, now)?;
     // The organisation and its people were there before.

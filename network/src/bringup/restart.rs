@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use super::{health, start, stop};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node::data;
+use crate::node_data;
 use crate::output::{Format, Output};
 use crate::process::Process;
 use crate::session::Session;
@@ -71,7 +71,7 @@ pub async fn renew_process(
 
 /// A running node can still serve from open files and memory, which a restart would take away.
 fn refuse_unless_startable(node: &NodeEntry) -> Outcome<()> {
-    Process::of_file(&node.pid_file).map_or(Ok(()), |_| data::check(node))
+    Process::of_file(&node.pid_file).map_or(Ok(()), |_| node_data::check(node))
 }
 
 async fn replace_process(file: &NetworkFile, node: &NodeEntry, patience: Duration) -> Outcome<()> {

@@ -4,10 +4,10 @@ use std::fmt::Write;
 use std::path::{Path, PathBuf};
 
 use crate::error::{Failure, Outcome};
+use crate::metrics_token;
 use crate::state::{
     NetworkDir, NetworkFile, NodeEntry, OrganisationEntry, read_text, replace_file, replace_secret,
 };
-use crate::{metrics_token, services};
 
 pub(crate) const FILE: &str = "prometheus.yml";
 const ALERTS_FILE: &str = "alerts.yml";
@@ -54,10 +54,10 @@ pub(crate) fn export(dir: &NetworkDir, file: &NetworkFile, out: &Path) -> Outcom
     for OrganisationEntry { name, msp_id, .. } in &file.organisations {
         let token = read_text(&metrics_token::file(root, msp_id))?;
         replace_secret(&metrics_token::file(out, msp_id), token.as_bytes())?;
-        let targets = services::target_files(root, name);
+        let targets = target_files(root, name);
         targets.iter().try_for_each(|path| copy(path))?;
         let is_retired = |old: &PathBuf| targets.iter().all(|it| it.file_name() != old.file_name());
-        for old in services::target_files(out, name).into_iter().filter(is_retired) {
+        for old in target_files(out, name).into_iter().filter(is_retired) {
             std::fs::remove_file(&old).map_err(|error| Failure::file(&old, &error))?;
         }
     }
@@ -69,7 +69,7 @@ fn write_to(out: &Path, dir: &NetworkDir, file: &NetworkFile) -> Outcome<()> {
     for organisation in &file.organisations {
         metrics_token::ensure(dir.root(), &organisation.msp_id)?;
         // Prometheus can only watch a directory that exists.
-        let targets = services::directory(out, &organisation.name);
+        let targets = services_directory(out, &organisation.name);
         carecord_files::create_directory(&targets)
             .map_err(|error| Failure::file(&targets, &error))?;
         let nodes = file.nodes.iter().filter(|node| node.organisation == organisation.name);
@@ -100,7 +100,7 @@ fn job(name: &str, organisation: &OrganisationEntry) -> String {
 }
 
 fn services_job(organisation: &OrganisationEntry) -> String {
-    let files = services::directory(Path::new(""), &organisation.name).join("*.json");
+    let files = services_directory(Path::new(""), &organisation.name).join("*.json");
     let job = job(&format!("{}/services", organisation.name), organisation);
     format!("{job}    file_sd_configs:\n      - files: [{}]\n", quoted(&files.to_string_lossy()))
 }
@@ -141,4 +141,19 @@ fn line(text: &mut String, content: std::fmt::Arguments<'_>) {
 /// A YAML scalar in double quotes is a JSON string.
 fn quoted(text: &str) -> String {
     serde_json::Value::from(text).to_string()
+}
+
+/// The directory of the target files of an organisation's portal and synchronisations, below `root`.
+pub(crate) fn services_directory(root: &Path, organisation: &str) -> PathBuf {
+    root.join("services").join(organisation)
+}
+
+/// The target files in it.
+pub(crate) fn target_files(root: &Path, organisation: &str) -> Vec<PathBuf> {
+    let entries =
+        std::fs::read_dir(services_directory(root, organisation)).into_iter().flatten().flatten();
+    let mut files = Vec::from_iter(entries.map(|entry| entry.path()));
+    files.retain(|path| path.extension().is_some_and(|it| it == "json"));
+    files.sort();
+    files
 }

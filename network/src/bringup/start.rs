@@ -6,14 +6,14 @@ use carecord_ca::service::PASSPHRASE_VARIABLE;
 use carecord_monitoring::otlp;
 
 use super::{health, lost_chain, moves};
+use crate::background::directory_of;
 use crate::codes::Code;
 use crate::detached::{self, Started};
 use crate::error::{Failure, Outcome};
 use crate::membership::ca_of;
-use crate::node::config::NodeConfig;
+use crate::node_config::NodeConfig;
 use crate::output::Output;
 use crate::process::Process;
-use crate::renewal::automatic::directory_of;
 use crate::state::{NetworkFile, NodeEntry};
 
 const POLL: Duration = Duration::from_millis(20);

@@ -1,10 +1,10 @@
-//! `down`: every process of the network ends.
+//! Stops the nodes of a directory.
 
 use std::time::Duration;
 
 use crate::error::Outcome;
 use crate::process::{End, Process};
-use crate::state::{NetworkDir, NetworkFile, NodeEntry};
+use crate::state::{NetworkFile, NodeEntry};
 use crate::supervisor;
 
 /// How long a node may take to finish what is under way.
@@ -13,18 +13,6 @@ pub(super) const PATIENCE: Duration = Duration::from_secs(10);
 /// Stops every node that runs; returns how many did. Peers stop first, so that orderers see them leave.
 pub fn stop(file: &NetworkFile) -> Outcome<usize> {
     stop_nodes(&file.nodes.iter().collect::<Vec<_>>())
-}
-
-/// The same, after the directory's portals and synchronisations.
-pub(crate) fn stop_with_services(dir: &NetworkDir) -> Outcome<usize> {
-    // No node is started before `network.json` exists.
-    if super::unfinished::is_unfinished(dir) {
-        return Ok(0);
-    }
-    let file = dir.read()?;
-    crate::portals::stop(dir)?;
-    crate::consortium::sources::stop_all(dir)?;
-    stop(&file)
 }
 
 /// The same for some of the nodes.

@@ -9,7 +9,7 @@ use crate::state::{read_text, replace_file};
 
 /// In the network directory. It holds a time in Unix seconds.
 const FILE: &str = "last-restore";
-const REMEMBERED_S: i64 = crate::renewal::DAYS as i64 * 86_400;
+const REMEMBERED_S: i64 = crate::certificates::DAYS as i64 * 86_400;
 
 pub(super) fn record(dir: &Path) -> Outcome<()> {
     replace_file(&dir.join(FILE), now_unix_s().to_string().as_bytes())

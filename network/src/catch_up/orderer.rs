@@ -12,7 +12,7 @@ use super::{CatchUp, require_peers};
 use crate::chain::{self, Range};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node::config::NodeConfig;
+use crate::node_config::NodeConfig;
 use crate::session::Session;
 use crate::state::host::newest_kept;
 use crate::state::{ChannelEntry, NodeEntry};

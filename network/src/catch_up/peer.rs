@@ -10,7 +10,7 @@ use super::{CatchUp, RESUME_HINT, RETRY, is_main, require_peers, waiting};
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::homes::watch::has_left;
+use crate::own_ledger::has_left;
 use crate::session::Session;
 use crate::state::ChannelEntry;
 use crate::{configuring, members};

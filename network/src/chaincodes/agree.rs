@@ -14,8 +14,8 @@ use super::calls::{self, Approval};
 use super::deploy::{self, Deployment};
 use super::{Definition, collection_names, policy_text};
 use crate::codes::Code;
+use crate::documents;
 use crate::error::{Failure, Outcome};
-use crate::founding::paper;
 use crate::session::Session;
 use crate::state::ChannelEntry;
 use crate::state::host::newest_kept;
@@ -123,10 +123,12 @@ fn msp_id_of(principal: &MspPrincipal) -> Option<String> {
 impl Proposed {
     /// Reads its file.
     pub fn read(path: &Path) -> Outcome<Self> {
-        let File { channel, package_id, definition } = paper::read(path, SCHEMA)?;
-        let args =
-            CommitChaincodeDefinitionArgs::decode(Bytes::from(paper::decoded(path, &definition)?));
-        let args = args.map_err(|error| paper::unreadable(path, error))?;
+        let File { channel, package_id, definition } = documents::read(path, SCHEMA)?;
+        let args = CommitChaincodeDefinitionArgs::decode(Bytes::from(documents::decoded(
+            path,
+            &definition,
+        )?));
+        let args = args.map_err(|error| documents::unreadable(path, error))?;
         let definition = Definition {
             name: args.name,
             version: args.version,
@@ -140,8 +142,8 @@ impl Proposed {
 
     /// Writes its file.
     pub fn write(&self, path: &Path) -> Outcome<()> {
-        let definition = paper::encoded(&self.definition.commit().encode_to_vec());
-        paper::write(
+        let definition = documents::encoded(&self.definition.commit().encode_to_vec());
+        documents::write(
             path,
             SCHEMA,
             &File {

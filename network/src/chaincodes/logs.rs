@@ -8,7 +8,7 @@ use carecord_peer::ChaincodeStatus;
 use serde::Serialize;
 
 use crate::error::Outcome;
-use crate::node::config::NodeConfig;
+use crate::node_config::NodeConfig;
 use crate::state::NodeEntry;
 
 /// The output of one package on one peer.

@@ -11,7 +11,8 @@ use crate::bringup;
 use crate::cli::target::Folder;
 use crate::error::Outcome;
 use crate::membership::{ca_of, client, registrar, said};
-use crate::node::{self, Kind};
+use crate::node;
+use crate::node_config::Kind;
 use crate::output::{Output, table};
 use crate::state::{NetworkDir, replace_file};
 

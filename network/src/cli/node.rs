@@ -11,7 +11,8 @@ use clap::{Args, Subcommand};
 
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node::{self, Kind, config::NodeConfig};
+use crate::node;
+use crate::node_config::{Kind, NodeConfig};
 use crate::output::Output;
 
 /// Settings of the allocator, which RocksDB uses too: all threads share one arena, and what is free goes back to the system

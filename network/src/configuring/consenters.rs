@@ -27,7 +27,7 @@ pub fn consenter(node: &NodeEntry) -> Outcome<Consenter> {
         .filter(|_| node.role == "orderer")
         .and_then(|(host, port)| Some((host, port.parse().ok()?)))
         .ok_or_else(|| Failure::new(Code::Argument, "the node is not an orderer").at(&node.name))?;
-    let config = crate::node::config::NodeConfig::load(&node.config_file)?;
+    let config = crate::node_config::NodeConfig::load(&node.config_file)?;
     let certificate: bytes::Bytes = read_credential(&config.tls.certificate)?.into();
     Ok(Consenter {
         host: host.to_owned(),

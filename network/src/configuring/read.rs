@@ -125,7 +125,7 @@ pub async fn follow(session: &Session) {
     if is_late && is_behind.load(Ordering::Relaxed) {
         let _ = tokio::time::timeout(CATCHING_UP, all).await;
     }
-    if let Err(failure) = crate::roots::follow_channel(file) {
+    if let Err(failure) = crate::trusted_roots::follow_channel(file) {
         tracing::warn!(
             code = failure.code(),
             "the organisation's root certificates were not updated"

@@ -20,7 +20,7 @@ use super::file::Host;
 use super::{block_on, waiting};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node::config::NodeConfig;
+use crate::node_config::NodeConfig;
 use crate::state::{NodeEntry, OrganisationEntry, read_credential};
 
 const DOCUMENT_BYTES_MAX: usize = 256 << 20;

@@ -9,9 +9,9 @@ use carecord_sdk::keys::Words;
 use super::waiting;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::founding::words;
 use crate::output::Output;
 use crate::state::read_text;
+use crate::words;
 
 pub(crate) struct Operator {
     pub(super) output: Output,

@@ -23,40 +23,20 @@ mod settings;
 mod studies;
 mod users;
 
-use std::path::PathBuf;
-
 use journal::Journal;
 use seeder::Seeder;
 pub(crate) use settings::{add_portal, at_localhost};
 pub(crate) use users::SIGN_INS;
 
+use crate::demo_network::{DIRECTORY, files};
 use crate::error::Outcome;
 use crate::output::Output;
 use crate::portals::Home;
 use crate::session::Session;
-use crate::state::{NetworkDir, read_text};
-use crate::topology::{DEMO, DEMO_WITH_HOMES};
-
-const DIRECTORY: &str = "demo";
-/// The end of each organisation's domain in the built-in demo topology.
-const DOMAIN: &str = ".carecord.test";
+use crate::state::NetworkDir;
 
 /// Runs a `carecord` command line without output.
 pub(crate) type RunCommand = fn(&[&str]) -> Outcome<()>;
-
-/// Whether the directory holds a network that was created from the built-in demo topology.
-pub(crate) fn is_demo_network(dir: &NetworkDir) -> bool {
-    let Ok(file) = dir.read() else { return false };
-    // The domains are in the certificates, so copying the topology's text into a real network changes nothing.
-    !file.is_host()
-        && file.organisations.iter().all(|organisation| organisation.domain.ends_with(DOMAIN))
-        && read_text(&dir.topology()).is_ok_and(|text| text == DEMO || text == DEMO_WITH_HOMES)
-}
-
-/// Whether the synthetic patients have been stored, so that the portal may let visitors try their accounts.
-pub(crate) fn is_filled(dir: &NetworkDir) -> bool {
-    files(dir).exists() && is_demo_network(dir)
-}
 
 /// Gives a running demo network the shape of a production network: registered people, a circle and a records office.
 pub(crate) async fn establish(dir: &NetworkDir, run: RunCommand, output: Output) -> Outcome<()> {
@@ -99,11 +79,6 @@ pub(crate) async fn fill(
     seeder.step("plan", async { claim::import_plan(seeder, &portal.path()) }).await?;
     progress.done("messages, appointments, studies and a claim");
     Ok(())
-}
-
-/// The directory with the plan file and the studies' information sheets, which staff load in the portal.
-pub(crate) fn files(dir: &NetworkDir) -> PathBuf {
-    dir.root().join(DIRECTORY).join("files")
 }
 
 fn prepare(dir: &NetworkDir, run: RunCommand) -> Outcome<Seeder> {

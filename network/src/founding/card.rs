@@ -11,8 +11,9 @@ use carecord_msp::{Msp, MspVersion};
 use carecord_proto::common::msp_role::MspRoleType;
 use serde::{Deserialize, Serialize};
 
-use super::{Member, check_host, paper};
+use super::{Member, check_host};
 use crate::codes::Code;
+use crate::documents;
 use crate::error::{Failure, Outcome};
 use crate::session::Session;
 use crate::state::NetworkDir;
@@ -55,8 +56,8 @@ impl Card {
             .sign(&covered(&signed))
             .map_err(|error| Failure::new(Code::Certificate, error))?;
         let [signed, administrator, signature] =
-            [&signed, &signer.serialized()[..], &signature].map(paper::encoded);
-        paper::write(
+            [&signed, &signer.serialized()[..], &signature].map(documents::encoded);
+        documents::write(
             &Self::own_file(session.dir()),
             SCHEMA,
             &File { organisation, host, signed, administrator, signature },
@@ -65,24 +66,29 @@ impl Card {
 
     /// Where a host keeps its own.
     pub fn own_file(dir: &NetworkDir) -> PathBuf {
-        dir.root().join("own.card")
+        documents::own_card(dir)
     }
 
     /// Whether the file is meant to be a card.
     pub fn is_meant(path: &Path) -> Outcome<bool> {
-        Ok(paper::is_kind_of(path, SCHEMA)? || path.extension().is_some_and(|it| it == "card"))
+        Ok(documents::is_kind_of(path, SCHEMA)? || path.extension().is_some_and(|it| it == "card"))
     }
 
     /// Reads a card and verifies it.
     pub fn read(path: &Path) -> Outcome<Self> {
-        let file: File = paper::read(path, SCHEMA)?;
+        let file: File = documents::read(path, SCHEMA)?;
         let edited = || {
-            paper::unreadable(path, "not signed by its own administrator: it was edited or damaged")
+            documents::unreadable(
+                path,
+                "not signed by its own administrator: it was edited or damaged",
+            )
         };
-        let signed = paper::decoded(path, &file.signed)?;
+        let signed = documents::decoded(path, &file.signed)?;
         let card: Self = serde_json::from_slice(&signed).map_err(|_| edited())?;
-        let (administrator, signature) =
-            (paper::decoded(path, &file.administrator)?, paper::decoded(path, &file.signature)?);
+        let (administrator, signature) = (
+            documents::decoded(path, &file.administrator)?,
+            documents::decoded(path, &file.signature)?,
+        );
         let member = &card.member;
         if (file.organisation.as_str(), file.host.as_str()) != (member.name.as_str(), member.host())
             || card.verify(&signed, &administrator, &signature).is_err()
@@ -90,7 +96,7 @@ impl Card {
             return Err(edited());
         }
         for name in [&member.name, &member.msp_id()] {
-            check_key(name).map_err(|error| paper::unreadable(path, error))?;
+            check_key(name).map_err(|error| documents::unreadable(path, error))?;
         }
         let hosts = member.addresses().map(|address| host_of(address));
         hosts

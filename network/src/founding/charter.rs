@@ -9,10 +9,11 @@ use carecord_proto::{block, envelope};
 use prost::Message;
 use serde::{Deserialize, Serialize};
 
-use super::{Member, draft, paper, words};
+use super::{Member, draft};
 use crate::codes::Code;
 use crate::configuring::Current;
 use crate::error::{Failure, Outcome};
+use crate::{documents, words};
 
 const SCHEMA: &str = "carecord.charter/v1";
 
@@ -44,22 +45,22 @@ impl Charter {
 
     /// Reads a charter and verifies it.
     pub fn read(path: &Path) -> Outcome<Self> {
-        Self::of(path, paper::read(path, SCHEMA)?)
+        Self::of(path, documents::read(path, SCHEMA)?)
     }
 
     /// Writes it.
     pub fn write(&self, path: &Path) -> Outcome<()> {
-        paper::write(path, SCHEMA, &self.written())
+        documents::write(path, SCHEMA, &self.written())
     }
 
     pub(crate) fn of(path: &Path, written: Written) -> Outcome<Self> {
         let damaged = |cause: &dyn std::fmt::Display| {
-            paper::unreadable(path, format!("the file is damaged: {cause}"))
+            documents::unreadable(path, format!("the file is damaged: {cause}"))
         };
         let mut history: Vec<Current> = Vec::new();
         for text in &written.blocks {
-            let block =
-                Block::decode(paper::decoded(path, text)?.as_slice()).map_err(|it| damaged(&it))?;
+            let block = Block::decode(documents::decoded(path, text)?.as_slice())
+                .map_err(|it| damaged(&it))?;
             history.push(match history.last() {
                 Some(before) => {
                     before.next(block::number(&block), block).map_err(|it| damaged(&it))?
@@ -97,7 +98,7 @@ impl Charter {
             blocks: self
                 .history
                 .iter()
-                .map(|it| paper::encoded(&it.block.encode_to_vec()))
+                .map(|it| documents::encoded(&it.block.encode_to_vec()))
                 .collect(),
         }
     }

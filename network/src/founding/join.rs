@@ -6,18 +6,19 @@ use std::time::Duration;
 use prost::Message;
 
 use super::admit::refuse_who_left;
-use super::{Card, Charter, Member, words};
+use super::{Card, Charter, Member};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node::config::NodeConfig;
+use crate::node_config::NodeConfig;
+use crate::node_data::LEDGERS;
 use crate::output::Output;
 use crate::process::Process;
 use crate::session::Session;
-use crate::snapshots::LEDGERS;
 use crate::state::host::kept_beside;
 use crate::state::{
     ChaincodeEntry, ChannelEntry, NetworkDir, NetworkFile, NodeEntry, alone, replace_file,
 };
+use crate::words;
 use crate::{bringup, chain, configuring};
 
 const NODE_PATIENCE: Duration = Duration::from_secs(60);

@@ -14,7 +14,6 @@ use carecord_proto::protos::AnchorPeer;
 use prost::Message;
 use serde::{Deserialize, Serialize};
 
-use super::{paper, words};
 use crate::certificates::Certificate;
 use crate::codes::Code;
 use crate::configuring::organisation::APPLICATION;
@@ -22,6 +21,7 @@ use crate::configuring::{consenters, port_of};
 use crate::error::{Failure, Outcome};
 use crate::state::host::{self, address_of, host_of};
 use crate::state::{NetworkFile, OrganisationEntry};
+use crate::{documents, words};
 
 const HOST_BYTES_MAX: usize = 253;
 /// Hexadecimal digits of a certificate's hash that a table shows.
@@ -103,7 +103,7 @@ impl Member {
             .map(|node| consenters::consenter(node).map(|it| Orderer::of(&node.address, &it)));
         Ok(Self {
             name: own.name.clone(),
-            msp: paper::encoded(&msp.encode_to_vec()),
+            msp: documents::encoded(&msp.encode_to_vec()),
             peers: file.nodes_of("peer").map(|node| node.address.clone()).collect(),
             orderer: orderer.transpose()?,
         })
@@ -120,7 +120,7 @@ impl Member {
                 let orderer = orderers.iter().find(|(of, ..)| of == name);
                 Self {
                     name: name.clone(),
-                    msp: msp.map(|msp| paper::encoded(&msp.value)).unwrap_or_default(),
+                    msp: msp.map(|msp| documents::encoded(&msp.value)).unwrap_or_default(),
                     peers: member
                         .anchor_peers
                         .iter()

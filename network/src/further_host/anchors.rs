@@ -66,7 +66,7 @@ async fn change_all(
     for channel in channels.filter(|it| carecord_health::home::parent(it).is_none()) {
         let change = Change { channel, signers, nodes, patience: TIMEOUT, force: false };
         let edit = |root: &mut ConfigGroup| edit_anchors(root, &peer.organisation, edit);
-        match Box::pin(configuring::change(session, &change, edit)).await {
+        match Box::pin(crate::reconfiguration::change(session, &change, edit)).await {
             Ok(_) => changed.push(channel.to_owned()),
             Err(failure) if failure.code() == Code::ConfigSame.text() => {}
             Err(failure) => return Err(failure),

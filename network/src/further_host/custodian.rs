@@ -12,13 +12,13 @@ use super::status::TIMEOUT;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::homes::Main;
-use crate::node::config::NodeConfig;
+use crate::node_config::NodeConfig;
 use crate::session::{Session, from_sdk};
 use crate::state::NodeEntry;
 
 /// Gives a peer from another system its first key. No shares exist yet, so it may differ from those of the other hosts.
 pub(crate) fn create_first_key(data_dir: &Path) -> Outcome<()> {
-    let path = data_dir.join(super::CUSTODIAN_KEY);
+    let path = data_dir.join(crate::node_data::CUSTODIAN_KEY);
     let vault = path.with_file_name("");
     carecord_files::create_directory(&vault).map_err(|error| Failure::file(&vault, &error))?;
     let created = carecord_vault::custodian_key(&path);

@@ -7,14 +7,16 @@ use carecord_sdk::keys::Words;
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
-use super::{CUSTODIAN_KEY, own_peer};
+use super::own_peer;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::founding::{Card, Charter, Written, paper, words};
+use crate::founding::{Card, Charter, Written};
+use crate::node_data::CUSTODIAN_KEY;
 use crate::session::Session;
 use crate::state::{NetworkDir, NodeEntry, read_credential, replace_secret};
 use crate::topology::{Organisation, OrganisationRole};
 use crate::{configuring, sealed};
+use crate::{documents, words};
 
 const SCHEMA: &str = "carecord.peer-export/v1";
 /// The directories of an organisation whose keys stay on their own host.
@@ -45,7 +47,7 @@ impl Export {
     pub(crate) async fn write(session: &Session, out: &Path) -> Outcome<String> {
         let words = Words::random().map_err(|error| Failure::new(Code::Seal, error))?.to_text();
         let sealed = Self::seal(session, &words).await?;
-        paper::write(out, SCHEMA, &File { sealed: paper::encoded(&sealed) })?;
+        documents::write(out, SCHEMA, &File { sealed: documents::encoded(&sealed) })?;
         Ok(words.to_string())
     }
 
@@ -58,7 +60,7 @@ impl Export {
 
     /// Decrypts an export with the words that `heard` returns.
     pub(crate) fn read(path: &Path, heard: impl FnOnce() -> Outcome<String>) -> Outcome<Self> {
-        let sealed = paper::decoded(path, &paper::read::<File>(path, SCHEMA)?.sealed)?;
+        let sealed = documents::decoded(path, &documents::read::<File>(path, SCHEMA)?.sealed)?;
         Self::open(path, &sealed, &words::typed(&heard()?)?.join(" "))
     }
 
@@ -70,10 +72,13 @@ impl Export {
                 .hint("use the passphrase that `carecord peer export` printed for it")
         })?;
         let export: Self =
-            serde_json::from_slice(&opened).map_err(|error| paper::unreadable(path, error))?;
+            serde_json::from_slice(&opened).map_err(|error| documents::unreadable(path, error))?;
         let mut parts = export.files.keys().flat_map(|it| it.components());
         if parts.any(|it| !matches!(it, Component::Normal(_))) {
-            return Err(paper::unreadable(path, "it names a file outside the network directory"));
+            return Err(documents::unreadable(
+                path,
+                "it names a file outside the network directory",
+            ));
         }
         Ok(Self { path: path.to_owned(), ..export })
     }
@@ -109,7 +114,7 @@ impl Export {
     }
 
     fn install(&self, path: &Path, bytes: &str) -> Outcome<()> {
-        replace_secret(path, &Zeroizing::new(paper::decoded(&self.path, bytes)?))
+        replace_secret(path, &Zeroizing::new(documents::decoded(&self.path, bytes)?))
     }
 
     async fn of(session: &Session) -> Outcome<Self> {
@@ -157,5 +162,5 @@ fn collect(dir: &NetworkDir, path: &Path, files: &mut BTreeMap<PathBuf, String>)
 }
 
 fn encoded(path: &Path) -> Outcome<String> {
-    Ok(paper::encoded(&read_credential(path)?))
+    Ok(documents::encoded(&read_credential(path)?))
 }

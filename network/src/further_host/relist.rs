@@ -6,10 +6,10 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use super::{anchors, own_peer};
+use crate::background::{host_of, in_thread};
 use crate::catch_up::CatchUp;
 use crate::configuring;
 use crate::error::{Failure, Outcome};
-use crate::node::background::{host_of, in_thread};
 use crate::session::Session;
 use crate::state::{NetworkDir, replace_file};
 

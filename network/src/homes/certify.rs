@@ -10,9 +10,10 @@ use carecord_health::identity::PublicSubject;
 use carecord_health::vocabulary::Role;
 use carecord_portal::accounts;
 
-use crate::bringup::{ca_failure, enrol, load_cas, now_unix_s, user_entry};
+use crate::bringup::{enrol, load_cas, now_unix_s, user_entry};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::membership::failure as ca_failure;
 use crate::session::Session;
 use crate::state::{UserEntry, alone, read_text};
 use crate::wallet::{self, key_hash};

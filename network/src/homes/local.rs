@@ -32,7 +32,7 @@ pub(super) async fn create(main: Main<'_>, holders: &[String]) -> Outcome<()> {
         people::register_organisation(&session, main.name, holder).await?;
     }
     if known.is_none() {
-        Box::pin(configuring::create_channel(&session, &entry, PATIENCE)).await?;
+        Box::pin(crate::new_channel::create_channel(&session, &entry, PATIENCE)).await?;
     }
     let (session, health) = (Session::open(dir.root())?, circles::health_in(&entry.name));
     Box::pin(chaincodes::deploy(&session, &entry, &Deployment::of(&health), PATIENCE)).await?;

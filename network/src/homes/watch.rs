@@ -14,14 +14,14 @@ use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
 use super::{Main, members, waiting};
+use crate::background::directory_of;
+use crate::background::in_thread;
 use crate::catch_up;
 use crate::error::Outcome;
-use crate::node::background::in_thread;
-use crate::renewal::automatic::directory_of;
 use crate::session::Session;
 use crate::state::{NetworkDir, host};
 use seen::Seen;
-pub(crate) use seen::{has_left, held_channels};
+pub(crate) use seen::held_channels;
 
 /// The pause between two looks at the ledgers, and before the first retry. Each further retry waits twice as long.
 const TICK: Duration = Duration::from_secs(2);

@@ -12,8 +12,9 @@ use zeroize::Zeroizing;
 
 use super::plan::HostPlan;
 use super::{failure, files};
-use crate::bringup::{ca_failure, ca_passphrase};
+use crate::bringup::ca_passphrase;
 use crate::error::Outcome;
+use crate::membership::failure as ca_failure;
 use crate::state::{replace_file, replace_secret};
 
 pub(super) struct Authorities {

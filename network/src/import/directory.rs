@@ -12,11 +12,12 @@ use super::credentials::{Credentials, NodeCredentials, server_name};
 use super::identity::{Identity, KeyPair};
 use super::source::Source;
 use super::{Host, channels, failure};
-use crate::bringup::{self, CA_DAYS, ca_failure, now_unix_s};
+use crate::bringup::{self, CA_DAYS, now_unix_s};
 use crate::configuring::{self, port_of};
 use crate::error::{Failure, Outcome};
 use crate::founding::Card;
-use crate::node::config::{NodeConfig, OperationsTlsConfig};
+use crate::membership::failure as ca_failure;
+use crate::node_config::{NodeConfig, OperationsTlsConfig};
 use crate::session::Session;
 use crate::state::{
     ChannelEntry, NetworkDir, NetworkFile, NodeEntry, OperationsTls, OrganisationEntry, host,

@@ -16,8 +16,8 @@ use super::failure::{damaged, diverged};
 use super::private::{self, PrivateReport};
 use super::source::Source;
 use crate::error::{Failure, Outcome};
+use crate::node_data::LEDGERS;
 use crate::output::{Output, Step};
-use crate::snapshots::LEDGERS;
 use crate::topology::OrganisationRole as Role;
 
 /// The result for one channel of one node.

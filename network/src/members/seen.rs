@@ -8,10 +8,10 @@ use serde::Serialize;
 use super::{READ, probe};
 use crate::chain::{self, Tip};
 use crate::codes::Code;
+use crate::configuring;
 use crate::error::Failure;
 use crate::session::Session;
 use crate::state::{ChannelEntry, NodeEntry};
-use crate::{configuring, founding};
 
 /// From here on a clock is a problem: at 15 minutes nodes refuse each other's requests, and consents end at other moments long before.
 const CLOCK_OFF_MAX_MS: u64 = 60_000;
@@ -137,7 +137,7 @@ async fn other_first_block(
     if theirs.header == configuring::genesis(channel).ok()?.header {
         return None;
     }
-    let words = founding::words::of_block(&theirs).ok()?;
+    let words = crate::words::of_block(&theirs).ok()?;
     Some(format!(
         "{} has another first block (words: {words}); who is wrong runs `carecord network join FILE --instead`",
         node.organisation

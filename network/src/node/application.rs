@@ -10,8 +10,7 @@ use carecord_health::{
 use carecord_peer::{Application, Channel, ChannelKind, Holders, Registration};
 use carecord_proto::{rwset::TxRwSet, transaction::Opened};
 
-/// Stands for a transaction id in simulations that only read.
-pub(crate) const READER: &str = "reader";
+use crate::own_ledger::{READER, stored};
 
 pub(super) struct Health;
 
@@ -77,12 +76,6 @@ impl Application for Health {
         let write = health.flat_map(|it| it.kv.writes).find(|write| write.key == key)?;
         audience::attestable(&shown, &write.value)
     }
-}
-
-/// The committed value of a key of the health chaincode.
-pub(crate) fn stored(channel: &Channel, key: &str) -> Option<Vec<u8>> {
-    let mut state = channel.ledger().simulator(READER).ok()?;
-    Some(state.get(NAME, key).ok()??.to_vec())
 }
 
 fn is_party(person: &Subject, opened: &Opened, event: &str) -> bool {

@@ -9,7 +9,6 @@ use carecord_comm::{ClientAuth, ServerTls, TlsIdentity};
 use carecord_msp::{Msp, Signer};
 use tokio::net::TcpListener;
 
-use super::config::NodeConfig;
 use super::files::unusable;
 use super::operations::{Observed, listen};
 use super::reload::Renewable;
@@ -18,6 +17,8 @@ use crate::catch_up::CatchUp;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::membership::failure;
+use crate::node_config::NodeConfig;
 
 /// Runs the service until it is told to end.
 pub(super) async fn run(
@@ -125,24 +126,4 @@ pub(super) fn check(config: &CaConfig) -> Outcome<()> {
 
 fn open(config: &CaConfig) -> Outcome<Arc<Ca>> {
     crate::hsm::retrying(|| Ca::open(config, Arc::new(now_unix_s))).map(Arc::new).map_err(failure)
-}
-
-/// A failure of the service as its operator sees it.
-pub(crate) fn failure(error: carecord_ca::Error) -> Failure {
-    use carecord_ca::Error;
-    match error {
-        Error::File { path, source } => Failure::file(&path, &source),
-        Error::Store(reason) => Failure::new(Code::CaStore, reason).hint(
-            "check whether another process is using it. If it is damaged, restore the CA's data from a backup",
-        ),
-        _ if crate::hsm::is_cause(&error) => crate::hsm::failure(error),
-        Error::Config { .. } => Failure::new(Code::CaConfig, error),
-        Error::Authority { ref reason, .. } if reason.contains("passphrase") => {
-            Failure::new(Code::CaPassphrase, error).hint(format!(
-                "set {} or passphrase_file to the passphrase that the key was encrypted under",
-                carecord_ca::service::PASSPHRASE_VARIABLE
-            ))
-        }
-        other => Failure::new(Code::Authority, other),
-    }
 }

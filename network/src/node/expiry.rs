@@ -10,11 +10,11 @@ use carecord_monitoring::CertificateMetrics;
 use tokio::sync::Notify;
 use tokio::time::{Instant, timeout};
 
-use super::config::NodeConfig;
 use super::guard;
 use crate::certificates::{self, Certificate, next_update_of_crl};
 use crate::clock::now_unix_s;
 use crate::configuring::{is_listed, msps};
+use crate::node_config::NodeConfig;
 use crate::renewal::Settings;
 use crate::session::Session;
 

@@ -6,9 +6,9 @@ use carecord_comm::TlsIdentity;
 use carecord_proto::common::Block;
 use prost::Message;
 
-use super::config::{NodeConfig, OperationsTlsConfig, TlsConfig};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::node_config::{NodeConfig, OperationsTlsConfig, TlsConfig};
 use crate::pairs;
 use crate::state::read_credential;
 

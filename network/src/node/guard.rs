@@ -7,12 +7,12 @@ use carecord_comm::TlsIdentity;
 use carecord_msp::{Msp, MspVersion, Signer, SigningIdentity, keystore};
 use carecord_proto::common::msp_role::MspRoleType;
 
-use super::config::NodeConfig;
 use super::files::unusable;
 use crate::certificates::Certificate;
 use crate::clock::{moment, now_unix_s};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::node_config::NodeConfig;
 use crate::state::read_credential;
 
 /// Where an MSP folder has the CAs of its organisation's TLS certificates.

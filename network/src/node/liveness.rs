@@ -14,9 +14,6 @@ use std::sync::Arc;
 use carecord_monitoring::HealthCheck;
 use parking_lot::Mutex;
 
-/// The component of `/healthz` that `carecord node health --live` reads.
-pub(crate) const COMPONENT: &str = "liveness";
-
 /// Why the node is stuck, if it is.
 #[derive(Clone, Default)]
 pub(super) struct Liveness(Arc<Mutex<Option<String>>>);

@@ -9,9 +9,9 @@ use carecord_channel::Bundle;
 use carecord_proto::common::Block;
 use prost::Message;
 
+use crate::background::in_session;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::renewal::automatic::in_session;
 use crate::session::Session;
 use crate::state::host::all_kept;
 use crate::state::{ChannelEntry, NetworkDir, NodeEntry, remove_if_present};

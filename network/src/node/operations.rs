@@ -9,12 +9,12 @@ use carecord_monitoring::operations::{Caller, administered, serve, with_metrics_
 use carecord_monitoring::{CertificateMetrics, HealthCheck, Operations, Registry, Version};
 use tokio::net::TcpListener;
 
-use super::config::{NodeConfig, OperationsTlsConfig};
 use super::listener::ListenerTls;
-use super::liveness::{self, Liveness};
+use super::liveness::Liveness;
 use super::revoked_clients::{Revocations, refuse_revoked};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::node_config::{NodeConfig, OperationsTlsConfig};
 use crate::version::revision;
 use crate::{metrics_token, supervisor};
 
@@ -76,7 +76,7 @@ impl Observed {
             health: vec![
                 (component.to_owned(), health),
                 ("hsm".to_owned(), hsm),
-                (liveness::COMPONENT.to_owned(), live),
+                (crate::bringup::LIVENESS.to_owned(), live),
             ],
             version: Version { commit: revision().to_owned(), version: VERSION.to_owned() },
         };

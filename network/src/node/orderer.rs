@@ -14,8 +14,6 @@ use carecord_orderer::{Config, Credentials, Orderer, OwnCertificates};
 
 use tokio::net::TcpListener;
 
-use super::background::host_of;
-use super::config::NodeConfig;
 use super::files::unusable;
 use super::listener::ListenerTls;
 use super::liveness::progress::{self, Position, Positions};
@@ -23,10 +21,12 @@ use super::operations::{Observed, listen};
 use super::reload::Renewable;
 use super::revoked_clients::{Revocations, on_channels, refuse_revoked};
 use super::watch;
+use crate::background::directory_of;
+use crate::background::host_of;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::node::failure::stopped;
-use crate::renewal::automatic::directory_of;
+use crate::node_config::NodeConfig;
 
 /// Runs the orderer until it is told to end or cannot go on.
 pub(super) async fn run(config: &NodeConfig, path: &Path, observed: &Observed) -> Outcome<()> {

@@ -14,7 +14,6 @@ use futures::FutureExt;
 use futures::future::join_all;
 
 use super::application::Health;
-use super::config::NodeConfig;
 use super::hsm_probe::Gate;
 use super::liveness::progress::{self, Position, Positions};
 use super::operations::Observed;
@@ -24,6 +23,7 @@ use crate::catch_up::CatchUp;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::node::failure::stopped;
+use crate::node_config::NodeConfig;
 use crate::state::host;
 
 /// How long calls under way may go on while the peer stops.

@@ -7,8 +7,8 @@ use std::time::Duration;
 use carecord_comm::{HttpsClient, TlsIdentity};
 use carecord_monitoring::CertificateMetrics;
 
-use super::config::NodeConfig;
 use super::guard;
+use crate::node_config::NodeConfig;
 
 const PAUSE: Duration = Duration::from_secs(10);
 const PATIENCE: Duration = Duration::from_secs(5);

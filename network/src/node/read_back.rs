@@ -9,10 +9,12 @@ use carecord_monitoring::Registry;
 use carecord_monitoring::metrics::LogDamageMetrics;
 use parking_lot::Mutex;
 
-use super::background::{host_of, spawn};
-use super::config::NodeConfig;
-use super::{Kind, data, log_repair, run};
+use super::{log_repair, run};
+use crate::background::{host_of, spawn};
 use crate::clock::now_unix_s;
+use crate::node_config::Kind;
+use crate::node_config::NodeConfig;
+use crate::node_data;
 use crate::state::{NetworkDir, NodeEntry};
 
 /// A node reads at most this many bytes after each pause, which is 145 GB a day.
@@ -88,8 +90,8 @@ impl Logs {
     /// A node serves from memory what a damaged log has lost, so nothing else shows the damage before its next start.
     fn check_databases(&mut self, config: &NodeConfig) {
         let known = std::mem::take(&mut self.databases);
-        for database in data::databases(config) {
-            let exists = || data::is_database(&database);
+        for database in node_data::databases(config) {
+            let exists = || node_data::is_database(&database);
             let damage = || match exists() {
                 true => carecord_database::check(&database).err().filter(|it| it.is_damage()),
                 false => Some(carecord_database::Error::LogMissing(database.clone())),
@@ -114,7 +116,7 @@ impl Logs {
 
     fn before_start(&mut self) {
         for (channel, log) in self.all() {
-            if data::check_log(&self.node, &log).is_err() {
+            if node_data::check_log(&self.node, &log).is_err() {
                 self.read(&channel, &log, (0, u64::MAX), false);
             }
         }
@@ -224,7 +226,7 @@ impl Logs {
     }
 
     fn all(&self) -> BTreeMap<String, PathBuf> {
-        let parent = data::channels_dir(&self.node, &self.node.data_dir);
-        data::block_logs(&self.node, &parent).unwrap_or_default().into_iter().collect()
+        let parent = node_data::channels_dir(&self.node, &self.node.data_dir);
+        node_data::block_logs(&self.node, &parent).unwrap_or_default().into_iter().collect()
     }
 }

@@ -15,10 +15,10 @@ use carecord_msp::{Msp, Signer};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::Notify;
 
-use super::config::NodeConfig;
 use super::listener::ListenerTls;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::node_config::NodeConfig;
 
 const POLL: Duration = Duration::from_secs(1);
 /// An MSP's folder of revocation lists.

@@ -13,7 +13,6 @@ use futures::FutureExt;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::Notify;
 
-use super::config::NodeConfig;
 use super::operations::Observed;
 use super::read_back::Logs;
 use super::{ca, lost, orderer, peer};
@@ -21,20 +20,8 @@ use crate::catch_up::CatchUp;
 use crate::chaincodes;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-
-/// What a process runs as.
-#[derive(
-    Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum, serde::Serialize, serde::Deserialize,
-)]
-#[serde(rename_all = "lowercase")]
-pub enum Kind {
-    /// An ordering node.
-    Orderer,
-    /// A peer.
-    Peer,
-    /// A membership service.
-    Ca,
-}
+use crate::node_config::Kind;
+use crate::node_config::NodeConfig;
 
 /// How long a thread for heavy work stays when there is none; each holds memory of its own.
 const IDLE_THREAD: Duration = Duration::from_secs(1);
@@ -61,7 +48,7 @@ pub fn run_with(
 ) -> Outcome<()> {
     crate::detached::await_starter();
     let config = NodeConfig::load(path)?;
-    super::data::prepare(&config, path)?;
+    crate::node_data::prepare(&config, path)?;
     let observed = Observed::new(&config, path)?;
     super::started::begin(&config, path);
     super::liveness::disk::watch(&config.data_dir);

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
-use super::config::NodeConfig;
+use crate::node_config::NodeConfig;
 use crate::process::Process;
 use crate::supervisor;
 

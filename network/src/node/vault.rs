@@ -27,13 +27,13 @@ use carecord_vault::{
 use tonic::service::Routes;
 use tonic::service::interceptor::InterceptedService;
 
-use super::application::{READER, stored};
-use super::config::{NodeConfig, VaultConfig};
 use super::hsm_probe::Gate;
 use crate::catch_up::CatchUp;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::node_config::{NodeConfig, VaultConfig};
+use crate::own_ledger::{READER, stored};
 
 const CONTENTS: &str = "contents";
 const WRAPS: &str = "wraps";

@@ -15,7 +15,8 @@ use carecord_proto::protos::ChaincodeEvent;
 use carecord_vault::VaultService;
 use tokio::task::JoinHandle;
 
-use crate::homes::watch::{has_left, held_channels};
+use crate::homes::watch::held_channels;
+use crate::own_ledger::has_left;
 use crate::verdict::is_abandoned_at;
 
 /// How soon after its block a change is seen.

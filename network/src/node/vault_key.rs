@@ -11,10 +11,10 @@ use carecord_health::home;
 use carecord_peer::Peer;
 use carecord_vault::VaultService;
 
-use super::background::in_thread;
-use crate::further_host::CUSTODIAN_KEY;
+use crate::background::directory_of;
+use crate::background::in_thread;
+use crate::node_data::CUSTODIAN_KEY;
 use crate::people::register_organisation;
-use crate::renewal::automatic::directory_of;
 use crate::session::Session;
 use crate::state::NetworkDir;
 

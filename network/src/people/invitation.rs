@@ -23,10 +23,11 @@ use carecord_sdk::health::{random_id, register_person};
 use carecord_sdk::keys::Words;
 use serde::{Deserialize, Serialize};
 
-use crate::bringup::{ca_failure, now_unix_s, refuse_old_folder};
+use crate::bringup::{now_unix_s, refuse_old_folder};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::founding::{self, Card, Charter, Written, paper, words};
+use crate::founding::{self, Card, Charter, Written};
+use crate::membership::failure as ca_failure;
 use crate::membership::{self, ca_of, said};
 use crate::session::{Session, from_sdk};
 use crate::state::{
@@ -35,6 +36,7 @@ use crate::state::{
 };
 use crate::wallet::{Wallet, key_hash_of};
 use crate::{configuring, sealed};
+use crate::{documents, words};
 
 const SCHEMA: &str = "carecord.invitation/v1";
 
@@ -113,7 +115,7 @@ pub async fn invite(
     let words = Words::random().map_err(|error| Failure::new(Code::Seal, error))?.to_text();
     let sealed =
         sealed::seal(&serde_json::to_vec(&invitation).expect("texts have a JSON form"), &words)?;
-    paper::write(out, SCHEMA, &File { sealed: paper::encoded(&sealed) })?;
+    documents::write(out, SCHEMA, &File { sealed: documents::encoded(&sealed) })?;
     contacts::add(session.dir(), name, &subject)?;
     Ok(words.to_string())
 }
@@ -182,14 +184,14 @@ pub fn accept(
     path: &Path,
     heard: impl FnOnce() -> Outcome<String>,
 ) -> Outcome<String> {
-    let sealed = paper::decoded(path, &paper::read::<File>(path, SCHEMA)?.sealed)?;
+    let sealed = documents::decoded(path, &documents::read::<File>(path, SCHEMA)?.sealed)?;
     let opened = sealed::open(&sealed, &words::typed(&heard()?)?.join(" ")).ok_or_else(|| {
         Failure::new(Code::Words, "these words do not decrypt this invitation")
             .at(path.display())
             .hint("ask the person who invited you to read them out again")
     })?;
     let invitation: Invitation =
-        serde_json::from_slice(&opened).map_err(|error| paper::unreadable(path, error))?;
+        serde_json::from_slice(&opened).map_err(|error| documents::unreadable(path, error))?;
     super::check_name(&invitation.name)?;
     let user = invitation.user(dir);
     if let Some(certificate) = &invitation.renews {
@@ -281,7 +283,7 @@ impl Invitation {
         let known = carecord_proto::block::number(&host::newest_kept(&channel.genesis_file)?.0);
         let mut newer = charter.history().iter().filter(|it| it.number > known);
         newer.try_for_each(|it| configuring::keep(&channel.genesis_file, it))?;
-        crate::roots::follow_channel(&file)?;
+        crate::trusted_roots::follow_channel(&file)?;
         again::reenrol(&membership::client(ca_of(&file, &user.organisation)?)?, &user, certificate)
     }
 

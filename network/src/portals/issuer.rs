@@ -13,13 +13,14 @@ use serde_json::{Value, json};
 use tokio::runtime::Handle;
 use tokio::sync::OnceCell;
 
-use crate::bringup::{self, ca_failure, now_unix_s};
+use crate::bringup::{self, now_unix_s};
 use crate::certificates::Certificate;
 use crate::error::Outcome;
-use crate::node::config::NodeConfig;
+use crate::membership::failure as ca_failure;
+use crate::node_config::NodeConfig;
 use crate::session::Session;
 use crate::state::{NodeEntry, read_credential};
-use crate::{chain, demo, people};
+use crate::{chain, people};
 
 const CERTIFICATE_DAYS: u32 = 365;
 /// Registrars are made by an operator, and devices have no browser.
@@ -48,7 +49,7 @@ impl Issuer {
 
 impl Organisation for Issuer {
     fn is_demo(&self, session: &Session) -> bool {
-        demo::portal::is_filled(session.dir())
+        crate::demo_network::is_filled(session.dir())
     }
 
     fn roles(&self, session: &Session) -> Outcome<Vec<Role>> {

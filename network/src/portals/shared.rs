@@ -14,7 +14,6 @@ use serde::{Deserialize, Serialize};
 use super::Home;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::services;
 use crate::session::from_sdk;
 use crate::state::{read_text, replace_file};
 
@@ -94,7 +93,8 @@ impl Home {
     }
 
     fn instance_file(&self) -> PathBuf {
-        services::directory(self.dir.root(), &self.organisation).join("portal.instance")
+        crate::bringup::scrape::services_directory(self.dir.root(), &self.organisation)
+            .join("portal.instance")
     }
 
     fn already_runs(&self) -> Failure {

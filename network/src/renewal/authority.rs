@@ -1,9 +1,10 @@
 //! The TLS certificate of a CA's service; its own certificates are what the organisation's MSP names, and stay.
 
 use super::at_ca::{self, Asked};
-use super::{DAYS, Issuer, Outcome, Renewed, hosts, organisation, taken, until};
+use super::{Issuer, Outcome, Renewed, hosts, organisation, taken, until};
 use crate::bringup::ca_tls;
-use crate::node::config::NodeConfig;
+use crate::certificates::DAYS;
+use crate::node_config::NodeConfig;
 use crate::pairs;
 use crate::session::Session;
 use crate::state::NodeEntry;

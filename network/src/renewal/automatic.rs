@@ -5,13 +5,13 @@ use std::time::Duration;
 
 use super::settings::Settings;
 use super::{Holder, pass};
+use crate::background::{directory_of, in_session};
 use crate::clock::{moment, now_unix_s};
 use crate::codes::Code;
 use crate::configuring;
-use crate::error::{Failure, Outcome};
+use crate::error::Failure;
 use crate::output::Output;
 use crate::session::Session;
-use crate::state::NetworkDir;
 
 /// Seconds between two passes.
 const PASS_INTERVAL_S: u64 = 3_600;
@@ -37,14 +37,6 @@ pub(crate) fn start_in_node(config_file: &Path) {
         }
         None => tracing::info!("no automatic renewal: the node is not in a network directory"),
     }
-}
-
-/// The network directory that contains a node's configuration file.
-pub(crate) fn directory_of(config_file: &Path) -> Option<NetworkDir> {
-    let config_file = std::path::absolute(config_file).unwrap_or_default();
-    let nodes = config_file.ancestors().nth(2).filter(|nodes| nodes.ends_with("nodes"));
-    let dir = nodes.and_then(Path::parent).and_then(|root| NetworkDir::new(root).ok());
-    dir.filter(NetworkDir::has_network)
 }
 
 /// Renews before a command and while it runs, unless the directory has nodes that do so.
@@ -90,14 +82,6 @@ fn repeat(root: &Path, output: Output) {
             };
         }
     }
-}
-
-/// Reads the directory anew, and keeps no connection open afterwards.
-pub(crate) fn in_session<T>(root: &Path, work: impl AsyncFnOnce(&Session) -> T) -> Outcome<T> {
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    let runtime = runtime.map_err(|error| Failure::new(Code::Renew, error))?;
-    let session = Session::open(root)?;
-    Ok(runtime.block_on(Box::pin(work(&session))))
 }
 
 async fn follow(session: &Session) {

@@ -14,7 +14,7 @@ use super::{ORDERER, taken};
 use crate::codes::Code;
 use crate::configuring::{self, Change};
 use crate::error::{Failure, Outcome};
-use crate::node::config::NodeConfig;
+use crate::node_config::NodeConfig;
 use crate::pairs;
 use crate::participation;
 use crate::process::Process;
@@ -65,7 +65,7 @@ pub(super) async fn renew(
             let old = [named_at(root, node.consenter_address())?, own.clone()].concat();
             exchange(root, &old, &new)
         };
-        configuring::change(session, &change, name_new).await?;
+        crate::reconfiguration::change(session, &change, name_new).await?;
         healthy(session, channel).await?;
     }
 

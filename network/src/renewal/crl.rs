@@ -162,7 +162,7 @@ pub(crate) async fn put_in_force(
             patience: PATIENCE,
             force: false,
         };
-        let changed = configuring::change_or_retry(session, &change, |root| {
+        let changed = crate::reconfiguration::change_or_retry(session, &change, |root| {
             let list = list(root)?;
             configuring::put_list(root, organisation, &list)
         });

@@ -3,8 +3,8 @@
 use carecord_ca::Issued;
 use carecord_ca::layout::MemberFolder;
 
-use crate::bringup::ca_failure;
 use crate::error::Outcome;
+use crate::membership::failure as ca_failure;
 
 /// Puts a signing certificate and its key in force; at every moment a key is there for the certificate.
 pub fn signing(member: &MemberFolder, issued: &Issued) -> Outcome<()> {

@@ -13,7 +13,7 @@ use super::leaf::{Leaf, Slot, Usage};
 use super::{CA, Issuer, Renewed, authority, organisation, replaced, until};
 use crate::error::Outcome;
 use crate::membership::ca_of;
-use crate::node::config::NodeConfig;
+use crate::node_config::NodeConfig;
 use crate::session::Session;
 use crate::state::{NodeEntry, read_credential};
 use crate::{configuring, pairs};

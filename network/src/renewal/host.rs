@@ -7,7 +7,7 @@ use super::{Issuer, Renewed, sign_anew, taken, until};
 use crate::codes::Code;
 use crate::configuring::{self, Current, Proposal};
 use crate::error::{Failure, Outcome};
-use crate::node::config::NodeConfig;
+use crate::node_config::NodeConfig;
 use crate::pairs;
 use crate::session::Session;
 use crate::state::{NodeEntry, read_text};

@@ -6,8 +6,9 @@ use carecord_proto::msp::{FabricMspConfig, MspConfig};
 use prost::Message;
 
 use super::leaf::{Leaf, Usage};
-use super::{Holder, folder_of, schedule};
+use super::{Holder, folder_of};
 use crate::certificates::Certificate;
+use crate::certificates::renewal_date;
 use crate::error::Outcome;
 use crate::session::Session;
 use crate::state::host::newest_kept;
@@ -48,7 +49,7 @@ impl Issuers {
         let is_ours = |leaf: &&Leaf| self.roots(leaf).issuer(leaf).is_some();
         let is_due = leaves.iter().any(|leaf| self.roots(leaf).is_due(leaf, now))
             && leaves.first().is_some_and(|identity| {
-                is_ours(&identity) && schedule::is_renewable(&identity.certificate, now)
+                is_ours(&identity) && renewal_date::is_renewable(&identity.certificate, now)
             });
         let slots = leaves.iter().filter(is_ours).map(|leaf| leaf.slot.clone());
         Ok(is_due.then(|| Holder { slots: slots.collect(), ..holder.clone() }))
@@ -91,8 +92,8 @@ impl Roots {
 
     fn is_due(&self, leaf: &Leaf, now: i64) -> bool {
         let certificate = &leaf.certificate;
-        let is_old = now >= schedule::renews_at(certificate);
-        if !schedule::is_renewable(certificate, now) || (!is_old && self.listed.len() < 2) {
+        let is_old = now >= renewal_date::renews_at(certificate);
+        if !renewal_date::is_renewable(certificate, now) || (!is_old && self.listed.len() < 2) {
             return false;
         }
         self.issuer(leaf).is_some_and(|issuer| {

@@ -53,7 +53,7 @@ pub(super) async fn of(
     let member = folder.node(&node.name).map_err(failed)?;
     let hosts = hosts(node)?;
     let Some(ca) = at_ca::required(session, &node.organisation)? else {
-        return with_keys(session, node, &hosts, days.unwrap_or(super::DAYS));
+        return with_keys(session, node, &hosts, days.unwrap_or(crate::certificates::DAYS));
     };
     at_ca::refuse_days(&ca, &node.name, days)?;
     let token = token_for(&folder, &member)?;

@@ -7,8 +7,10 @@ use carecord_ca::client::{Credential, certificate_attributes};
 use carecord_ca::{Authority, Content, Issuing, Purpose, Validity};
 use x509_parser::parse_x509_certificate;
 
-use super::{DAYS, failed, schedule};
+use super::failed;
 use crate::certificates::Certificate;
+use crate::certificates::DAYS;
+use crate::certificates::renewal_date;
 use crate::clock::now_unix_s;
 use crate::error::Outcome;
 use crate::session::unusable;
@@ -100,7 +102,7 @@ impl Leaf {
     fn next_days(&self, ca: &Authority) -> u32 {
         let is_same_root =
             pem::parse(ca.certificate_pem()).is_ok_and(|root| self.is_issued_by(root.contents()));
-        let days = u32::try_from(schedule::lifetime_s(&self.certificate) / DAY_S).ok();
+        let days = u32::try_from(renewal_date::lifetime_s(&self.certificate) / DAY_S).ok();
         days.filter(|days| is_same_root && (1..DAYS).contains(days)).unwrap_or(DAYS)
     }
 }

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use super::issuers::Issuers;
 use super::settings::Settings;
 use super::{CA, Holder, Renewed, person};
-use crate::bringup::ca_registrar;
+use crate::ca_registrar;
 use crate::clock::now_unix_s;
 use crate::configuring;
 use crate::error::{Failure, Outcome};

@@ -8,7 +8,8 @@ use carecord_msp::{Msp, MspVersion, keystore};
 
 use super::at_ca::{self, Asked};
 use super::leaf::{Leaf, Slot, Usage};
-use super::{DAYS, Issuer, Renewed, failed, organisation, replaced, until};
+use super::{Issuer, Renewed, failed, organisation, replaced, until};
+use crate::certificates::DAYS;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};

@@ -6,7 +6,8 @@ use carecord_ca::{Organisation, Validity};
 
 use super::issuers::Issuers;
 use super::settings::Settings;
-use super::{Holder, organisation, renews_at};
+use super::{Holder, organisation};
+use crate::certificates::renewal_date::renews_at;
 use crate::clock::now_unix_s;
 use crate::output::Output;
 use crate::session::Session;
@@ -156,9 +157,9 @@ fn a_certificate_that_has_not_begun_is_backdated_once_and_not_renewed() {
     let file = &session.file().user("doctor-a").unwrap().certificate_file;
     pairs::write_public(file, &early.certificate_pem).unwrap();
     let read = || crate::certificates::Certificate::in_file(file).remove(0);
-    assert!(!super::schedule::is_renewable(&read(), now_unix_s()));
+    assert!(!crate::certificates::renewal_date::is_renewable(&read(), now_unix_s()));
     assert_eq!(crate::roots::backdate_early(&session).unwrap(), 1);
-    assert!(super::schedule::is_renewable(&read(), now_unix_s()));
+    assert!(crate::certificates::renewal_date::is_renewable(&read(), now_unix_s()));
     assert_eq!(crate::roots::backdate_early(&session).unwrap(), 0);
 }
 

@@ -7,7 +7,6 @@ use carecord_proto::common::ConfigGroup;
 use carecord_proto::etcdraft::Consenter;
 use carecord_proto::msp::FabricMspConfig;
 
-use super::record::{Record, Roots, contains};
 use crate::certificates::Certificate;
 use crate::codes::Code;
 use crate::configuring::{self, Change, Current, Proposal, msps};
@@ -16,6 +15,7 @@ use crate::renewal;
 use crate::session::Session;
 use crate::state::host::address_of;
 use crate::state::{ChannelEntry, NodeEntry, UserEntry};
+use crate::trusted_roots::record::{Record, Roots, contains};
 
 const TIMEOUT: Duration = Duration::from_secs(60);
 
@@ -157,7 +157,7 @@ impl<'a> Channel<'a> {
             patience: TIMEOUT,
             force: false,
         };
-        configuring::change_or_retry(self.session, &change, edit).await?;
+        crate::reconfiguration::change_or_retry(self.session, &change, edit).await?;
         self.current = Box::pin(configuring::current(self.session, self.entry, self.admin)).await?;
         Ok(())
     }

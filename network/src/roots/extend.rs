@@ -4,13 +4,13 @@ use std::path::{Path, PathBuf};
 
 use carecord_ca::{Issuing, Validity};
 
-use super::leaves::{self, Leaves};
-use crate::bringup::ca_failure;
 use crate::certificates::Certificate;
 use crate::clock::now_unix_s;
 use crate::error::Outcome;
+use crate::membership::failure as ca_failure;
 use crate::session::Session;
 use crate::state::read_text;
+use crate::trusted_roots::leaves::{self, Leaves};
 use crate::{pairs, renewal};
 
 /// Days for which `cert recover` extends an expired certificate.

@@ -1,8 +1,6 @@
 //! Who would be locked out if the old roots were retired now.
 
-use super::leaves::{self, Leaves};
-use super::record::Record;
-use crate::bringup::ca_registrar;
+use crate::ca_registrar;
 use crate::certificates::{self, Certificate};
 use crate::clock::now_unix_s;
 use crate::configuring::is_listed;
@@ -10,6 +8,8 @@ use crate::error::{Failure, Outcome};
 use crate::membership::{self, said};
 use crate::session::Session;
 use crate::state::{NetworkFile, NodeEntry, OrganisationEntry};
+use crate::trusted_roots::leaves::{self, Leaves};
+use crate::trusted_roots::record::Record;
 
 /// The directory's nodes and users that have an unexpired certificate from an old root, unless they are revoked.
 pub(super) async fn local(

@@ -9,9 +9,7 @@ use carecord_ca::layout::OrganisationFolder;
 use zeroize::Zeroizing;
 
 use super::channels::Channel;
-use super::record::{Phase, Record, Roots, Schema};
-use super::{pending, trust};
-use crate::bringup::{self, ca_failure, ca_registrar};
+use super::pending;
 use crate::certificates::Certificate;
 use crate::clock::{moment, now_unix_s};
 use crate::codes::Code;
@@ -19,8 +17,12 @@ use crate::configuring::{Current, Proposal};
 use crate::error::{Failure, Outcome};
 use crate::founding::Card;
 use crate::membership::ca_of;
+use crate::membership::failure as ca_failure;
 use crate::session::Session;
 use crate::state::{OrganisationEntry, alone, read_credential, read_text, remove_if_present};
+use crate::trusted_roots;
+use crate::trusted_roots::record::{Phase, Record, Roots, Schema};
+use crate::{bringup, ca_registrar};
 use crate::{pairs, renewal};
 
 /// Seconds that other machines get, at least, to learn the new roots before they are activated.
@@ -191,8 +193,8 @@ impl<'a> Rotation<'a> {
 
     fn install(&self, record: &Record) -> Outcome<()> {
         let roots = record.trusted();
-        trust::write_changed(&self.folder.ca_certificate(), &roots.signing.concat())?;
-        trust::install(self.session.file(), self.own, &roots)?;
+        crate::documents::write_changed(&self.folder.ca_certificate(), &roots.signing.concat())?;
+        trusted_roots::install(self.session.file(), self.own, &roots)?;
         crate::connection_profile::refresh(self.session.dir())
     }
 

@@ -5,20 +5,14 @@ use std::path::{Path, PathBuf};
 use carecord_ca::client::{MspNames, write_msp};
 use serde_json::json;
 
-use crate::bringup::ca_failure;
 use crate::error::{Failure, Outcome};
+use crate::membership::failure as ca_failure;
 use crate::state::{NetworkDir, NetworkFile, replace_file};
-use crate::{connection_profile, membership, roots};
+use crate::trusted_roots::ROOT_LINK;
+use crate::{connection_profile, membership};
 
 /// The MSP directory of the CA's administrator, relative to the organisation's directory.
 const ADMIN_MSP: &str = "ca-admin/msp";
-/// That variant's name for the TLS root in an organisation's MSP directory.
-const ROOT_LINK: &str = "tlscacerts/ca.crt";
-
-/// Whether `path` is only a second name for the TLS roots, which a rotation leaves in place.
-pub(crate) fn is_root_link(path: &Path) -> bool {
-    path.ends_with(ROOT_LINK) && path.is_symlink()
-}
 
 /// Adds that variant's file names. They are symbolic links, so they follow renewals and root rotations.
 pub(crate) fn link_files(dir: &NetworkDir, file: &NetworkFile) -> Outcome<()> {
@@ -32,7 +26,7 @@ pub(crate) fn link_files(dir: &NetworkDir, file: &NetworkFile) -> Outcome<()> {
         link(&server.join("tls-cert.pem"), &own.tls_ca_file)?;
         link(&own.msp_dir.join(ROOT_LINK), &own.tls_ca_file)?;
         // Tutorials copy this file to MSP directories in which the root has another file name.
-        roots::unpin_roles(&own.msp_dir.join("config.yaml"))?;
+        crate::trusted_roots::unpin_roles(&own.msp_dir.join("config.yaml"))?;
     }
     let certificates = file.users.iter().map(|user| &user.certificate_file);
     certificates

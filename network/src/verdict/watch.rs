@@ -14,10 +14,10 @@ use futures::StreamExt;
 use super::availability::{Availability, Channel};
 use super::results::{Observer, OwnPeer, STEPS};
 use super::{clock, finish_restore, probe};
+use crate::background::spawn;
+use crate::background::{directory_of, in_session};
 use crate::backup::unfinished;
-use crate::node::background::spawn;
-use crate::node::config::NodeConfig;
-use crate::renewal::automatic::{directory_of, in_session};
+use crate::node_config::NodeConfig;
 use crate::session::Session;
 
 const PAUSE: Duration = Duration::from_secs(10);

@@ -12,9 +12,9 @@ use serde_json::json;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::membership::failure;
 use crate::membership::said;
-use crate::node::ca::failure;
-use crate::node::config::{NodeConfig, TlsConfig};
+use crate::node_config::{NodeConfig, TlsConfig};
 use crate::output::Output;
 use crate::state::{read_credential, read_text, replace_file, replace_secret};
 

@@ -10,7 +10,7 @@ use crate::certificates::{self, Certificate};
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Exit, Failure, Outcome};
-use crate::node::config::NodeConfig;
+use crate::node_config::NodeConfig;
 use crate::output::{Output, table};
 use crate::renewal;
 use crate::session::{Session, unusable};

@@ -9,7 +9,7 @@ use serde_json::json;
 use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node::config::NodeConfig;
+use crate::node_config::NodeConfig;
 use crate::output::{Output, table};
 use crate::session::Session;
 

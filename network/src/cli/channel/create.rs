@@ -7,7 +7,6 @@ use serde_json::json;
 
 use crate::cli::target::Folder;
 use crate::codes::Code;
-use crate::configuring;
 use crate::error::{Failure, Outcome};
 use crate::output::Output;
 use crate::session::Session;
@@ -40,7 +39,8 @@ impl Create {
             "its members create it from their descriptors with `carecord network draft`, and each of them joins it",
         )?;
         let entry = self.entry(&session)?;
-        configuring::create_channel(&session, &entry, Duration::from_secs(self.timeout)).await?;
+        crate::new_channel::create_channel(&session, &entry, Duration::from_secs(self.timeout))
+            .await?;
         crate::renewal::inherit_crls(&self.folder.dir, &entry.name, output).await;
         let peers = Vec::from_iter(session.file().peers_on(&entry));
         let value =

@@ -10,11 +10,11 @@ use serde_json::json;
 use crate::cli::target::Folder;
 use crate::cli::{host, network};
 use crate::configuring::organisation::{APPLICATION, ORDERER};
-use crate::configuring::recovery::{self, Point};
 use crate::configuring::{self, Changed, Current, Proposal};
 use crate::error::Outcome;
 use crate::founding;
 use crate::output::Output;
+use crate::quorum_recovery::{self, Point};
 use crate::session::Session;
 use crate::state::UserEntry;
 
@@ -123,7 +123,7 @@ impl Submit {
         let patience = Duration::from_secs(self.timeout);
         let (done, nodes) = match Point::of(&proposal.update) {
             Some(point) => {
-                let done = recovery::carry_out(
+                let done = quorum_recovery::carry_out(
                     &session,
                     (channel, &current),
                     (&point, &envelope),

@@ -8,8 +8,8 @@ use clap::Args;
 use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::membership::failure;
 use crate::membership::{ca_of, client, registrar, said};
-use crate::node::ca::failure;
 use crate::state::{NetworkDir, NodeEntry, read_credential};
 
 /// Which CA: an organisation's of the network folder, or one at an address.

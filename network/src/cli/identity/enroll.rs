@@ -12,8 +12,8 @@ use crate::certificates::Certificate;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::hsm;
+use crate::membership::failure;
 use crate::membership::said;
-use crate::node::ca::failure;
 use crate::output::Output;
 use crate::state::{NetworkDir, UserEntry, read_text};
 

@@ -9,11 +9,12 @@ use serde_json::json;
 use crate::cli::host::{self, members_json, members_table};
 use crate::cli::target::Folder;
 use crate::error::Outcome;
-use crate::founding::{self, Charter, Member, words};
+use crate::founding::{self, Charter, Member};
 use crate::output::Output;
 use crate::session::Session;
 use crate::state::host::newest_kept;
 use crate::state::{ChannelEntry, NetworkDir};
+use crate::words;
 use crate::{configuring, members};
 
 #[derive(Debug, Args)]

@@ -25,7 +25,7 @@ impl Down {
     pub(super) fn run(self, output: Output) -> Outcome<()> {
         let dir = NetworkDir::new(&self.folder.dir)?;
         let stopped = if self.nodes.is_empty() {
-            bringup::stop_with_services(&dir)?
+            crate::shutdown::stop_with_services(&dir)?
         } else {
             let file = dir.read()?;
             let named = self.nodes.iter().map(|name| file.own_node(name));

@@ -10,9 +10,10 @@ use crate::cli::host::{self, members_table};
 use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::founding::{self, Charter, Joining, words};
+use crate::founding::{self, Charter, Joining};
 use crate::output::Output;
 use crate::state::NetworkDir;
+use crate::words;
 
 const FIRST: &str = "create a host first with `carecord org new NAME --host HOST --out NAME.card`, in its own directory";
 

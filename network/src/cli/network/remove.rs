@@ -3,7 +3,7 @@
 use clap::Args;
 use serde_json::json;
 
-use crate::bringup::{self, unfinished};
+use crate::bringup::unfinished;
 use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::error::Outcome;
@@ -37,7 +37,7 @@ impl Remove {
                 &dir.read()?,
                 "this is a consortium's host, and its data may be needed for years. If it has partners, leave with `carecord org leave` first. Then stop it with `carecord network down`, and delete its directory yourself",
             )?;
-            let stopped = bringup::stop_with_services(&dir)?;
+            let stopped = crate::shutdown::stop_with_services(&dir)?;
             unfinished::empty(&dir)?;
             stopped
         };

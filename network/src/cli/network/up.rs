@@ -85,7 +85,7 @@ impl Up {
         }
         if dir.has_network() {
             let step = output.step("stop");
-            step.done(&format!("{} nodes", bringup::stop_with_services(&dir)?));
+            step.done(&format!("{} nodes", crate::shutdown::stop_with_services(&dir)?));
         }
         match started {
             Some(run) => run.finish(),
@@ -113,7 +113,7 @@ impl Up {
         let brought_up = async {
             bringup::start(&file, patience, output)?;
             let session = Session::open(dir.root())?;
-            moves::announce(&session, &moved, patience).await?;
+            crate::readdressing::announce(&session, &moved, patience).await?;
             let unserved = bringup::ready(&session, patience, output).await?;
             bringup::deploy(&session, &unserved, patience, output).await?;
             Box::pin(declared::create(dir, &unserved, output)).await?;

@@ -241,7 +241,7 @@ impl Target {
             patience: self.patience(),
             force: self.force,
         };
-        configuring::change(session, &change, edit).await
+        crate::reconfiguration::change(session, &change, edit).await
     }
 
     /// The configuration in force, read as the first who signs.

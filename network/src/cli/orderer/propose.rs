@@ -11,9 +11,10 @@ use crate::cli::channel::proposed;
 use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::codes::Code;
-use crate::configuring::{self, Current, Proposal, consenters, recovery};
+use crate::configuring::{self, Current, Proposal, consenters};
 use crate::error::{Failure, Outcome};
 use crate::output::Output;
+use crate::quorum_recovery;
 use crate::session::Session;
 use crate::state::NodeEntry;
 use crate::{bringup, chain, participation, people};
@@ -53,7 +54,7 @@ impl Recover {
         let (session, current) = update.open().await?;
         let (channel, orderer) =
             (session.file().channel(Some(&current.channel))?, session.file().node(&self.name)?);
-        let proposal = recovery::propose(&session, channel, &current, orderer).await?;
+        let proposal = quorum_recovery::propose(&session, channel, &current, orderer).await?;
         proposed(&current, &proposal, &self.out, output)?;
         output.text(&format!(
             "{}; most members approve it, and {} submits it",

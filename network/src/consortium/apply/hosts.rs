@@ -66,7 +66,7 @@ impl Run<'_> {
     /// The peer is started only after the whole export is in place.
     fn has_export(&self) -> bool {
         self.dir.read().is_ok_and(|file| {
-            file.nodes_of("peer").any(|it| it.data_dir.join(crate::snapshots::LEDGERS).exists())
+            file.nodes_of("peer").any(|it| it.data_dir.join(crate::node_data::LEDGERS).exists())
         })
     }
 

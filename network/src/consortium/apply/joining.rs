@@ -14,8 +14,9 @@ use crate::consortium::observed::Observed;
 use crate::consortium::plan::Step;
 use crate::consortium::progress::Progress;
 use crate::consortium::{block_on, waiting};
+use crate::documents;
 use crate::error::{Failure, Outcome};
-use crate::founding::{self, Card, Charter, Joining, paper};
+use crate::founding::{self, Card, Charter, Joining};
 use crate::output::Output;
 use crate::state::{read_file, replace_file};
 use crate::{bringup, supervisor};
@@ -78,7 +79,7 @@ impl Run<'_> {
         let file = dir.read()?;
         let first = vec![Current::first(configuring::genesis(file.channel(None)?)?)?];
         // No peer has run yet, so an interrupted run may not have told the nodes of the channel.
-        if file.nodes_of("peer").all(|it| !it.data_dir.join(crate::snapshots::LEDGERS).exists()) {
+        if file.nodes_of("peer").all(|it| !it.data_dir.join(crate::node_data::LEDGERS).exists()) {
             founding::start_on(dir, &[Charter::new(first.clone(), Vec::new())], output).await?;
         }
         if !self.exchange.offers(NETWORK) {
@@ -197,5 +198,8 @@ pub(super) fn encoded(charter: &Charter) -> Vec<u8> {
 
 pub(super) fn decoded(from: &Host, bytes: &[u8]) -> Outcome<Charter> {
     let source = from.name.as_ref();
-    Charter::of(source, serde_json::from_slice(bytes).map_err(|it| paper::unreadable(source, it))?)
+    Charter::of(
+        source,
+        serde_json::from_slice(bytes).map_err(|it| documents::unreadable(source, it))?,
+    )
 }

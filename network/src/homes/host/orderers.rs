@@ -15,7 +15,7 @@ use crate::founding::{Member, Orderer};
 use crate::further_host::is_original;
 use crate::homes::config::{govern, section, update};
 use crate::homes::{Main, PATIENCE, waiting};
-use crate::node::config::NodeConfig;
+use crate::node_config::NodeConfig;
 use crate::output::Output;
 use crate::session::{Session, takes_connections};
 use crate::state::{NodeEntry, host};

@@ -7,7 +7,7 @@ use carecord_health::{NAME, home};
 use carecord_peer::{Channel, Peer};
 
 use crate::homes::config::Wanted;
-use crate::node::application::{READER, stored};
+use crate::own_ledger::{READER, stored};
 
 /// A home channel that the organisation holds or held, with everything whose change can make a step due.
 #[derive(Clone, PartialEq)]
@@ -57,13 +57,6 @@ impl Seen {
             && self.home.is_held_by(peer.signer().msp_id())
             && is_current() != Some(true)
     }
-}
-
-/// Whether this peer's organisation was removed from a channel, or replaced as its witness. It gets no more blocks there.
-pub(crate) fn has_left(peer: &Peer, channel: &Channel) -> bool {
-    let main = home::parent(channel.id()).and_then(|it| peer.channel(it));
-    let home = main.and_then(|main| Home::read(&|key: &str| stored(&main, key), channel.id()));
-    channel.is_shut_out() || home.is_some_and(|it| !it.is_held_by(peer.signer().msp_id()))
 }
 
 /// The open home channels that this peer's organisation holds, whether or not the peer has joined them.

@@ -11,9 +11,9 @@ use std::time::Duration;
 use futures::StreamExt;
 
 use super::Liveness;
+use crate::background::directory_of;
+use crate::background::in_thread;
 use crate::members;
-use crate::node::background::in_thread;
-use crate::renewal::automatic::directory_of;
 use crate::session::Session;
 
 const INTERVAL: Duration = Duration::from_secs(30);

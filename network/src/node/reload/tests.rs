@@ -6,7 +6,7 @@ use carecord_monitoring::Registry;
 
 use super::*;
 use crate::clock::now_unix_s;
-use crate::node::config::{LogConfig, TlsConfig};
+use crate::node_config::{LogConfig, TlsConfig};
 use crate::pairs;
 
 /// What a node was handed.

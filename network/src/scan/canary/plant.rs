@@ -210,7 +210,7 @@ fn certified() -> Outcome<Dressed> {
         Person { name: FILE.to_owned(), role: None, admin: false, key: Default::default() };
     let issued = Organisation::create("canary.example", None, validity)
         .and_then(|organisation| organisation.person(&person, &text, validity))
-        .map_err(crate::bringup::ca_failure)?;
+        .map_err(crate::membership::failure)?;
     let bytes = issued.certificate_pem.into_bytes();
     let dress = "the name in a certificate".to_owned();
     Ok(Dressed { view: "certificate", dress, bytes, secret: Secret::Text(text) })

@@ -20,26 +20,26 @@ pub(crate) enum Phase {
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub(super) enum Schema {
+pub(crate) enum Schema {
     #[serde(rename = "carecord.root-rotation/v1")]
     V1,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub(super) struct Record {
-    pub(super) schema: Schema,
-    pub(super) phase: Phase,
+pub(crate) struct Record {
+    pub(crate) schema: Schema,
+    pub(crate) phase: Phase,
     /// When the phase began.
-    pub(super) since_unix_s: i64,
-    pub(super) old: Roots,
-    pub(super) new: Roots,
+    pub(crate) since_unix_s: i64,
+    pub(crate) old: Roots,
+    pub(crate) new: Roots,
 }
 
 /// Root certificates, PEM.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub(super) struct Roots {
-    pub(super) signing: Vec<String>,
-    pub(super) tls: Vec<String>,
+pub(crate) struct Roots {
+    pub(crate) signing: Vec<String>,
+    pub(crate) tls: Vec<String>,
 }
 
 impl Phase {
@@ -61,7 +61,7 @@ impl Phase {
 
 impl Record {
     /// Whether a channel with these signing roots has reached this phase, or a later one.
-    pub(super) fn is_reached(&self, listed: &[bytes::Bytes]) -> bool {
+    pub(crate) fn is_reached(&self, listed: &[bytes::Bytes]) -> bool {
         let is_new = Vec::from_iter(listed.iter().map(|it| contains(&self.new.signing, it)));
         match self.phase {
             Phase::Adding | Phase::Added => is_new.contains(&true),
@@ -70,7 +70,7 @@ impl Record {
         }
     }
 
-    pub(super) fn read(path: &Path) -> Outcome<Option<Self>> {
+    pub(crate) fn read(path: &Path) -> Outcome<Option<Self>> {
         if !path.exists() {
             return Ok(None);
         }
@@ -81,16 +81,16 @@ impl Record {
         })
     }
 
-    pub(super) fn write(&self, path: &Path) -> Outcome<()> {
+    pub(crate) fn write(&self, path: &Path) -> Outcome<()> {
         replace_file(path, &serde_json::to_vec_pretty(self).expect("texts have a JSON form"))
     }
 
-    pub(super) fn at(&self, phase: Phase) -> Self {
+    pub(crate) fn at(&self, phase: Phase) -> Self {
         Self { phase, ..self.clone() }
     }
 
     /// The roots that are trusted in this phase, the issuing ones first.
-    pub(super) fn trusted(&self) -> Roots {
+    pub(crate) fn trusted(&self) -> Roots {
         match self.phase {
             Phase::Adding | Phase::Added => self.old.and(&self.new),
             Phase::Active => self.new.and(&self.old),
@@ -100,12 +100,12 @@ impl Record {
 }
 
 impl Roots {
-    pub(super) fn of([signing, tls]: [&str; 2]) -> Self {
+    pub(crate) fn of([signing, tls]: [&str; 2]) -> Self {
         let single = |pem: &str| vec![format!("{}\n", pem.trim().replace('\r', ""))];
         Self { signing: single(signing), tls: single(tls) }
     }
 
-    pub(super) fn and(&self, other: &Self) -> Self {
+    pub(crate) fn and(&self, other: &Self) -> Self {
         Self {
             signing: [&self.signing[..], &other.signing].concat(),
             tls: [&self.tls[..], &other.tls].concat(),
@@ -113,7 +113,7 @@ impl Roots {
     }
 
     /// Whether the certificate names one of these roots as its issuer. Each generation of a root has its own name.
-    pub(super) fn issued(&self, certificate: &Certificate) -> bool {
+    pub(crate) fn issued(&self, certificate: &Certificate) -> bool {
         let roots = self.signing.iter().chain(&self.tls);
         roots
             .flat_map(|pem| Certificate::of_pem(pem.as_bytes()))
@@ -122,7 +122,7 @@ impl Roots {
 }
 
 /// Whether one of `pems` is the same certificate as `pem`, whatever its line endings.
-pub(super) fn contains(pems: &[impl AsRef<[u8]>], pem: impl AsRef<[u8]>) -> bool {
+pub(crate) fn contains(pems: &[impl AsRef<[u8]>], pem: impl AsRef<[u8]>) -> bool {
     let wanted = Certificate::of_pem(pem.as_ref());
     pems.iter().any(|it| Certificate::of_pem(it.as_ref()) == wanted)
 }

@@ -6,14 +6,18 @@ use carecord_blocks::record_log::{self, Check};
 use carecord_msp::keystore::pkcs11;
 use rustix::fs::Mode;
 
-use super::config::NodeConfig;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::snapshots::LEDGERS;
+use crate::node_config::NodeConfig;
 use crate::state::{NodeEntry, private_dir};
 
+/// Ledgers below a peer's data.
+pub(crate) const LEDGERS: &str = "ledgers";
+/// The vault's key for break-glass access, below a peer's data directory. All replicas have the same one.
+pub(crate) const CUSTODIAN_KEY: &str = "vault/custodian.key";
+
 /// Closes the node's data to other users, and says where rejected PINs are noted.
-pub(super) fn prepare(config: &NodeConfig, config_file: &Path) -> Outcome<()> {
+pub(crate) fn prepare(config: &NodeConfig, config_file: &Path) -> Outcome<()> {
     let file = std::path::absolute(config_file).map_err(|it| Failure::file(config_file, &it))?;
     let network = file.ancestors().nth(3).filter(|it| it.join("network.json").exists());
     pkcs11::remember_rejections_in(network.or_else(|| file.parent()).unwrap_or(&config.data_dir));
@@ -42,7 +46,7 @@ pub(crate) fn block_logs(node: &NodeEntry, parent: &Path) -> Outcome<Vec<(String
 }
 
 /// The databases that a node can have. A peer's state is not among them, because the peer rebuilds it from the blocks.
-pub(super) fn databases(config: &NodeConfig) -> Vec<PathBuf> {
+pub(crate) fn databases(config: &NodeConfig) -> Vec<PathBuf> {
     let ledgers = std::fs::read_dir(config.data_dir.join(LEDGERS)).into_iter().flatten().flatten();
     let private = ledgers.map(|it| it.path()).filter(|it| it.is_dir()).map(|it| it.join("private"));
     let of_cas = config.cas.iter().map(|ca| ca.data_dir.clone());
@@ -54,7 +58,7 @@ pub(crate) fn is_database(directory: &Path) -> bool {
 }
 
 /// Reads what the node reads of this block log at its start.
-pub(super) fn check_log(node: &NodeEntry, log: &Path) -> Result<(), carecord_blocks::Error> {
+pub(crate) fn check_log(node: &NodeEntry, log: &Path) -> Result<(), carecord_blocks::Error> {
     record_log::check(log, if node.role == "peer" { Check::Heads } else { Check::Everything })
 }
 

@@ -13,11 +13,11 @@ use carecord_proto::common::{ConfigUpdate, Envelope};
 use prost::Message;
 use serde::{Deserialize, Serialize};
 
-use super::{Changed, Current, Proposal, consenters, missing};
 use crate::chain::{self, Range};
 use crate::codes::Code;
+use crate::configuring::{Changed, Current, Proposal, consenters, missing};
 use crate::error::{Failure, Outcome};
-use crate::node::config::NodeConfig;
+use crate::node_config::NodeConfig;
 use crate::output::Output;
 use crate::process::Process;
 use crate::session::Session;
@@ -53,7 +53,7 @@ pub async fn propose(
         let hint = format!("its orderers are {}", channel.orderers.join(", "));
         return Err(refused("this is not an orderer of the channel").at(&orderer.name).hint(hint));
     }
-    let update = super::edited(current, |root| {
+    let update = crate::configuring::edited(current, |root| {
         let mut lost = channel.orderers.iter().filter(|name| **name != orderer.name);
         lost.try_for_each(|name| consenters::remove(root, file, file.node(name)?))
     })?;
@@ -124,8 +124,11 @@ pub async fn carry_out(
     }
     bringup::start_node(session.file(), orderer, patience, output)?;
     let deadline = Instant::now() + patience;
-    let peers = super::nodes_of(session, channel).into_iter().filter(|node| node.role == "peer");
-    super::everywhere(session, channel, &Vec::from_iter(peers), changed, deadline).await?;
+    let peers = crate::configuring::nodes_of(session, channel)
+        .into_iter()
+        .filter(|node| node.role == "peer");
+    crate::configuring::everywhere(session, channel, &Vec::from_iter(peers), changed, deadline)
+        .await?;
     Ok(changed)
 }
 

@@ -1,7 +1,7 @@
 //! Files that travel between hosts: JSON with a form's name, read with care for what people send in their place.
 
 use std::io::Read;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -11,7 +11,7 @@ use serde_json::Value;
 
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::state::replace_file;
+use crate::state::{NetworkDir, replace_file};
 
 /// Some thousand configuration blocks.
 const BYTES_MAX: u64 = 256 << 20;
@@ -121,4 +121,17 @@ fn family(schema: &str) -> &str {
 
 fn kind(schema: &str) -> &'static str {
     KINDS.iter().find(|(name, _)| *name == family(schema)).map_or("another file", |(_, kind)| kind)
+}
+
+/// Where a host keeps the card of its own organisation.
+pub(crate) fn own_card(dir: &NetworkDir) -> PathBuf {
+    dir.root().join("own.card")
+}
+
+/// Leaves a file alone that already has this text.
+pub(crate) fn write_changed(path: &Path, text: &str) -> Outcome<()> {
+    if std::fs::read_to_string(path).is_ok_and(|it| it == text) {
+        return Ok(());
+    }
+    replace_file(path, text.as_bytes())
 }

@@ -13,8 +13,8 @@ use carecord_proto::msp::MspConfig;
 use carecord_proto::protos::AnchorPeer;
 use prost::Message;
 
-use super::{Current, consenters};
 use crate::codes::Code;
+use crate::configuring::{Current, consenters};
 use crate::error::{Failure, Outcome};
 use crate::homes::config::Wanted;
 use crate::participation;
@@ -47,7 +47,13 @@ pub async fn create_channel(
     }
     let peers: Vec<_> = session.file().peers_on(entry).collect();
     for node in &peers {
-        super::join_peer(session, node, session.file().admin(&node.organisation)?, &block).await?;
+        crate::configuring::join_peer(
+            session,
+            node,
+            session.file().admin(&node.organisation)?,
+            &block,
+        )
+        .await?;
     }
     let mut file = session.dir().read()?;
     file.channels.push(entry.clone());
@@ -68,7 +74,7 @@ async fn known(session: &Session, entry: &ChannelEntry) -> Outcome<Option<Curren
     let (file, parent) = (session.file(), home::or_circle_parent(&entry.name));
     let read = async {
         let channel = file.channel(parent)?;
-        super::current(
+        crate::configuring::current(
             session,
             channel,
             file.reader(channel.organisations.first().map_or("", String::as_str))?,

@@ -2,7 +2,7 @@
 
 use std::path::{Component, Path, PathBuf};
 
-use super::config::NodeConfig;
+use super::NodeConfig;
 use crate::error::{Failure, Outcome};
 use crate::state::replace_file;
 

@@ -1,24 +1,30 @@
 //! The files from which nodes and clients take their own organisation's roots.
 
+pub(crate) mod leaves;
+pub(crate) mod record;
+
 use std::collections::BTreeSet;
 use std::path::Path;
 
 use bytes::Bytes;
 use carecord_proto::hash::sha256;
 
-use super::leaves::Leaves;
-use super::record::{Roots, contains};
 use crate::certificates;
 use crate::configuring::msps;
+use crate::documents::write_changed;
 use crate::error::{Failure, Outcome};
 use crate::membership::ca_of;
 use crate::pairs;
 use crate::state::{
     NetworkFile, OrganisationEntry, alone, host, read_text, remove_if_present, replace_file,
 };
+use crate::trusted_roots::leaves::Leaves;
+use crate::trusted_roots::record::{Roots, contains};
 
 /// Begins the file name of a root that was added beside the original one.
 const ADDED: &str = "root-";
+/// The test network's name for the TLS root in an organisation's MSP directory.
+pub(crate) const ROOT_LINK: &str = "tlscacerts/ca.crt";
 
 /// In a directory whose CA is on another machine, trusts the roots that the channel lists for its organisation.
 pub(crate) fn follow_channel(file: &NetworkFile) -> Outcome<()> {
@@ -37,7 +43,7 @@ pub(crate) fn follow_channel(file: &NetworkFile) -> Outcome<()> {
 }
 
 /// Makes the organisation's nodes and users in this directory trust exactly `roots`.
-pub(super) fn install(file: &NetworkFile, own: &OrganisationEntry, roots: &Roots) -> Outcome<()> {
+pub(crate) fn install(file: &NetworkFile, own: &OrganisationEntry, roots: &Roots) -> Outcome<()> {
     let (mut msps, mut bundles) =
         (BTreeSet::from([own.msp_dir.clone()]), BTreeSet::from([own.tls_ca_file.clone()]));
     for holder in Leaves::all(file, &own.name)? {
@@ -55,13 +61,6 @@ pub(super) fn install(file: &NetworkFile, own: &OrganisationEntry, roots: &Roots
         .iter()
         .filter(|it| it.exists())
         .try_for_each(|path| write_changed(path, &roots.tls.concat()))
-}
-
-pub(crate) fn write_changed(path: &Path, text: &str) -> Outcome<()> {
-    if std::fs::read_to_string(path).is_ok_and(|it| it == text) {
-        return Ok(());
-    }
-    replace_file(path, text.as_bytes())
 }
 
 /// A NodeOU can be tied to only one CA certificate. Without that line, it accepts every root of the MSP.
@@ -82,7 +81,7 @@ fn set_directory(directory: &Path, roots: &[String]) -> Outcome<()> {
     }
     let (mut present, mut retired, mut added) = (Vec::new(), Vec::new(), Vec::new());
     for (path, _) in certificates::below(directory).map_err(|it| Failure::file(directory, &it))? {
-        if crate::test_network::is_root_link(&path) || carecord_files::is_draft(&path) {
+        if is_root_link(&path) || carecord_files::is_draft(&path) {
             continue;
         }
         let pem = read_text(&path)?;
@@ -103,4 +102,9 @@ fn set_directory(directory: &Path, roots: &[String]) -> Outcome<()> {
         Some(successor) => pairs::rename(&successor, path),
         None => remove_if_present(path),
     })
+}
+
+/// Whether `path` is only a second name for the TLS roots, which a rotation leaves in place.
+fn is_root_link(path: &Path) -> bool {
+    path.ends_with(ROOT_LINK) && path.is_symlink()
 }

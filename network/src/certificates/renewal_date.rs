@@ -12,7 +12,7 @@ const SPREAD_PERCENT: i64 = 20;
 const MIN_LIFETIME_S: i64 = 86_400;
 
 /// Length of the validity period.
-pub(super) fn lifetime_s(certificate: &Certificate) -> i64 {
+pub(crate) fn lifetime_s(certificate: &Certificate) -> i64 {
     certificate.not_after_unix_s - certificate.not_before_unix_s
 }
 
@@ -28,7 +28,7 @@ pub fn renews_at(certificate: &Certificate) -> i64 {
 /// Whether automatic renewal applies. Only an operator brings an expired certificate back.
 ///
 /// Before a certificate has begun the clock may be far behind, and its successor would then have expired already.
-pub(super) fn is_renewable(certificate: &Certificate, now: i64) -> bool {
+pub(crate) fn is_renewable(certificate: &Certificate, now: i64) -> bool {
     let validity = certificate.not_before_unix_s..=certificate.not_after_unix_s;
     lifetime_s(certificate) >= MIN_LIFETIME_S && validity.contains(&now)
 }

@@ -1,5 +1,7 @@
 //! The configuration file of a node.
 
+mod place;
+
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -7,12 +9,25 @@ use carecord_ca::service::CaConfig;
 use carecord_peer::Builder;
 use serde::{Deserialize, Serialize};
 
-use super::Kind;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::state::NetworkDir;
 
 const COMMENT: &str = "# Configuration of one node; `carecord node run` reads this file.\n\n";
+
+/// What a process runs as.
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum, serde::Serialize, serde::Deserialize,
+)]
+#[serde(rename_all = "lowercase")]
+pub enum Kind {
+    /// An ordering node.
+    Orderer,
+    /// A peer.
+    Peer,
+    /// A membership service.
+    Ca,
+}
 
 /// What a node needs to know before it reads its channels.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

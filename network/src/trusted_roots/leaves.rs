@@ -5,22 +5,22 @@ use std::path::{Path, PathBuf};
 use crate::certificates::{self, Certificate};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node::config::NodeConfig;
+use crate::node_config::NodeConfig;
 use crate::state::{NetworkFile, read_credential};
 
 /// One node or user.
-pub(super) struct Leaves {
-    pub(super) name: String,
-    pub(super) msp_dir: PathBuf,
+pub(crate) struct Leaves {
+    pub(crate) name: String,
+    pub(crate) msp_dir: PathBuf,
     /// A CA node has none.
     signing: Option<PathBuf>,
-    pub(super) tls: PathBuf,
+    pub(crate) tls: PathBuf,
     /// An orderer's staged TLS certificate.
     next_tls: Option<PathBuf>,
 }
 
 impl Leaves {
-    pub(super) fn all(file: &NetworkFile, organisation: &str) -> Outcome<Vec<Self>> {
+    pub(crate) fn all(file: &NetworkFile, organisation: &str) -> Outcome<Vec<Self>> {
         let mut all = Vec::new();
         for node in file.nodes.iter().filter(|it| it.organisation == organisation) {
             let config = NodeConfig::load(&node.config_file)?;
@@ -52,13 +52,13 @@ impl Leaves {
         Ok(all)
     }
 
-    pub(super) fn files(&self) -> impl Iterator<Item = &PathBuf> {
+    pub(crate) fn files(&self) -> impl Iterator<Item = &PathBuf> {
         self.signing.iter().chain([&self.tls]).chain(&self.next_tls)
     }
 }
 
 /// The first certificate in a file.
-pub(super) fn read(path: &Path) -> Outcome<Certificate> {
+pub(crate) fn read(path: &Path) -> Outcome<Certificate> {
     Certificate::of_pem(&read_credential(path)?).into_iter().next().ok_or_else(|| {
         Failure::new(Code::Certificate, "there is no certificate in this file").at(path.display())
     })
