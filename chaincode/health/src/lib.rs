@@ -18,6 +18,7 @@ pub mod audit;
 pub mod calendar;
 pub mod channels;
 pub mod circle;
+mod claimed_records;
 pub mod claims;
 pub mod closure;
 mod committed;

@@ -185,7 +185,7 @@ pub const ALL: &[Fault] = &[
     },
     Fault {
         name: "chart open for payment",
-        file: "claims/record.rs",
+        file: "claimed_records.rs",
         function: "mark",
         right: "self.0.get(&record.id)",
         wrong: "self.0.values().next()",

@@ -5,19 +5,15 @@ use super::{
     facts::{is_of_stopped_study, subject},
     home_denials,
 };
-use crate::{
-    claims::record_tag,
-    committed::{Committed, NotGranted, read},
-    consent::{
-        decision::{Facts, Question, Reader, decide},
-        screening::Permitted,
-    },
-    ids::{Id, KeyHash, Kid},
-    model::Record,
-    records::ListAccess,
-    state_keys,
-    vocabulary::{Decision, Verb},
-};
+use crate::claimed_records::record_tag;
+use crate::committed::{Committed, NotGranted, read};
+use crate::consent::decision::{Facts, Question, Reader, decide};
+use crate::consent::screening::Permitted;
+use crate::ids::{Id, KeyHash, Kid};
+use crate::model::Record;
+use crate::records::ListAccess;
+use crate::state_keys;
+use crate::vocabulary::{Decision, Verb};
 
 /// A look through a list that holds at this moment.
 #[derive(Debug)]

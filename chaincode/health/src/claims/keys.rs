@@ -42,6 +42,7 @@
 //!
 //! Attributes are random ids, MSP ids, years, and marks: hashes that nobody can guess without the member's secret.
 
+pub(super) use crate::state_keys::claims::{CLAIM, CLAIM_OF, CLAIM_OF_RECORD, claim, indexed};
 use crate::{
     calendar,
     claims::api::{AuthorisationDetails, ClaimQueue},
@@ -52,16 +53,13 @@ use crate::{
 pub(super) const COVER: &str = "claimcover";
 pub(super) const REVIEW: &str = "claimreview";
 pub(super) const QUEUE: &str = "claimqueue";
-pub(super) const CLAIM_OF_RECORD: &str = "claimrecord";
 pub(super) const GROUP: &str = "claimgroup";
 pub(super) const AUTHORISATION_OF: &str = "claimauthof";
 pub(super) const OVERPAYMENT: &str = "claimoverpaid";
 pub(super) const ENROLMENT: &str = "enrolment";
 pub(super) const AUTHORISATION: &str = "claimauth";
-pub(super) const CLAIM: &str = "claim";
 pub(super) const REMITTANCE: &str = "remittance";
 pub(super) const AUTHORISATION_BY_END: &str = "claimauthend";
-pub(super) const CLAIM_OF: &str = "claimof";
 pub(super) const SUMS: &str = "claimsum";
 pub(super) const PAYMENT_PLAN_OF: &str = "payplanof";
 
@@ -91,10 +89,6 @@ pub(super) fn encounter(id: &Id) -> String {
 
 pub(super) fn authorisation(id: &Id) -> String {
     build(AUTHORISATION, &[id.as_str()])
-}
-
-pub(super) fn claim(id: &Id) -> String {
-    build(CLAIM, &[id.as_str()])
 }
 
 pub(super) fn once(mark: &Commitment) -> String {
@@ -136,10 +130,6 @@ pub(super) fn payment_plan_of(kind: &str, whose: &str, plan: &Id) -> String {
 
 pub(super) fn remittance(id: &Id) -> String {
     build(REMITTANCE, &[id.as_str()])
-}
-
-pub(super) fn indexed() -> String {
-    build("claimindexed", &[])
 }
 
 pub(super) fn migration() -> String {

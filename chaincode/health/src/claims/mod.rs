@@ -66,7 +66,6 @@ mod pricer;
 mod prices;
 mod pricing;
 mod queues;
-pub(crate) mod record;
 mod remit;
 mod remittances;
 mod replay;
@@ -82,6 +81,8 @@ mod text;
 pub mod trial;
 mod usage;
 mod version;
+
+pub use crate::claimed_records::record_tag;
 
 use carecord_chaincode::{Contract, Function, codes};
 
@@ -108,8 +109,6 @@ pub use payment::OFFSET_PLANS_MAX;
 pub use payplan::{DAYS_MAX, NewPaymentPlan, Payment, PaymentPlan, ReceivedInstalment};
 pub use plans::{Eligibility, NETWORK_MAX, NewAuthorisation, NewEnrolment, NewPlan};
 pub use prices::{PRICES_MAX, UNPRICED};
-pub(crate) use record::Claimed;
-pub use record::record_tag;
 pub use remit::{CLAIMS_MAX, NewRemittance};
 pub use replay::EVIDENCE_MAX;
 pub use submission::NAMES_MAX;

@@ -2,14 +2,12 @@
 
 use carecord_chaincode::{Context, ContractError};
 
-use crate::{
-    claims::{index, model::Plan, record},
-    error,
-    ids::Id,
-    model::{Record, Subject},
-    person,
-    vocabulary::{Decision, Purpose, Role, Verb},
-};
+use crate::claims::index;
+use crate::claims::model::Plan;
+use crate::ids::Id;
+use crate::model::{Record, Subject};
+use crate::vocabulary::{Decision, Purpose, Role, Verb};
+use crate::{claimed_records, error, person};
 use crate::{
     consent::{
         decision::{Facts, Question, Reader, decide},
@@ -42,7 +40,7 @@ pub(super) fn check(
     });
     let mut facts = draft.or_else(|| stored.as_ref().map(Facts::from)).ok_or_else(absent)?;
     // It is about to be one of the insurer's claims, whether or not it was labelled as one.
-    facts.tags.push(record::record_tag(&plan.insurer));
+    facts.tags.push(claimed_records::record_tag(&plan.insurer));
     // Read, so that a withdrawal that is ordered first makes the claim invalid.
     grants::epoch(context, patient)?;
     // With a home channel the two endorsers can accept different clerks. Both then read all, so that their read sets agree.

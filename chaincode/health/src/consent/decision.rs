@@ -21,12 +21,10 @@
 //! claimed from the reader's organisation, that is records with the tag of its claims ([`record_tag`]), and for
 //! research nothing: studies have grants of their own, which name their tag.
 
-use crate::{
-    claims::record::record_tag,
-    consent::grant::{Grant, Grantee, Scope},
-    ids::{Id, MspId},
-    vocabulary::{Decision, Effect, Purpose, Role, Verb},
-};
+use crate::claimed_records::record_tag;
+use crate::consent::grant::{Grant, Grantee, Scope};
+use crate::ids::{Id, MspId};
+use crate::vocabulary::{Decision, Effect, Purpose, Role, Verb};
 
 /// Who asks.
 #[derive(Clone, Debug)]

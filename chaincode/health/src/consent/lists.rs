@@ -4,29 +4,21 @@ use std::borrow::Cow;
 
 use carecord_chaincode::{Context, ContractError, codes, json_object};
 
-use crate::{
-    claims::{Claimed, record_tag},
-    consent::{
-        candidates::candidates,
-        decision::{Facts, Question, Reader, decide, purposes_of},
-        emergency::{self, EmergencyMode},
-        grant::{Grant, GrantRef, Grantee},
-        inherited, keys, lookup, running_emergencies,
-        scan::{all_grants, grants_in},
-        writing::{may_write, writable_patient},
-    },
-    error,
-    identity::{self, custodian::Custodian},
-    ids::{Id, MspId},
-    keepers,
-    model::{DataKey, Orgs, Record, Subject},
-    office,
-    page::{self, Page},
-    person,
-    record_limits::TAGS_MAX,
-    state_keys,
-    vocabulary::{Decision, Effect, Purpose, Role, Verb},
-};
+use crate::claimed_records::{Claimed, record_tag};
+use crate::consent::candidates::candidates;
+use crate::consent::decision::{Facts, Question, Reader, decide, purposes_of};
+use crate::consent::emergency::{self, EmergencyMode};
+use crate::consent::grant::{Grant, GrantRef, Grantee};
+use crate::consent::scan::{all_grants, grants_in};
+use crate::consent::writing::{may_write, writable_patient};
+use crate::consent::{inherited, keys, lookup, running_emergencies};
+use crate::identity::custodian::Custodian;
+use crate::ids::{Id, MspId};
+use crate::model::{DataKey, Orgs, Record, Subject};
+use crate::page::{self, Page};
+use crate::record_limits::TAGS_MAX;
+use crate::vocabulary::{Decision, Effect, Purpose, Role, Verb};
+use crate::{error, identity, keepers, office, person, state_keys};
 
 json_object! {
     /// Somebody to whom a data key is to be wrapped; their key is to be checked with [`crate::keys::verify`].

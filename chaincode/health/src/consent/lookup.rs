@@ -6,22 +6,16 @@
 
 use carecord_chaincode::{Context, ContractError, serde_json};
 
-use crate::{
-    claims::record::Claimed,
-    consent::{
-        decision::{Facts, Question, Reader, Reason, Verdict, decide, deny},
-        from_home,
-        grant::{Grant, Grantee},
-        inherited, keys,
-        screening::{self, Permitted},
-    },
-    error,
-    homes::placement,
-    ids::Id,
-    model::{Record, RecordStatus, Subject},
-    page, state_keys, status,
-    vocabulary::{Effect, Purpose, Role, Verb},
-};
+use crate::claimed_records::Claimed;
+use crate::consent::decision::{Facts, Question, Reader, Reason, Verdict, decide, deny};
+use crate::consent::grant::{Grant, Grantee};
+use crate::consent::screening::{self, Permitted};
+use crate::consent::{from_home, inherited, keys};
+use crate::homes::placement;
+use crate::ids::Id;
+use crate::model::{Record, RecordStatus, Subject};
+use crate::vocabulary::{Effect, Purpose, Role, Verb};
+use crate::{error, page, state_keys, status};
 
 /// Most grants that a patient can have for one grantee at a time; those that have ended make way.
 pub const GRANTS_PER_GRANTEE_MAX: usize = 1000;

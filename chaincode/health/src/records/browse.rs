@@ -2,16 +2,15 @@
 
 use carecord_chaincode::{Context, ContractError, json_object};
 
-use crate::{
-    audit::{self, Act, Entry},
-    claims::{Claimed, record_tag},
-    common_events::LIST_ACCESS,
-    consent::{Grant, decision::purposes_of, from_home, lookup},
-    ids::{Id, KeyHash},
-    model::Subject,
-    person,
-    vocabulary::{Decision, Effect, Purpose, Role, Verb},
-};
+use crate::audit::{self, Act, Entry};
+use crate::claimed_records::{Claimed, record_tag};
+use crate::common_events::LIST_ACCESS;
+use crate::consent::decision::purposes_of;
+use crate::consent::{Grant, from_home, lookup};
+use crate::ids::{Id, KeyHash};
+use crate::model::Subject;
+use crate::person;
+use crate::vocabulary::{Decision, Effect, Purpose, Role, Verb};
 
 json_object! {
     /// The evidence of a look through a list: all that a vault needs to decide about each record as `Open` would.

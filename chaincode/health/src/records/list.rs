@@ -5,25 +5,18 @@ pub(super) mod recent;
 
 use carecord_chaincode::{Context, ContractError, codes};
 
-use crate::{
-    claims::Claimed,
-    consent::{
-        Grant,
-        decision::{Facts, Question, Reader, decide},
-        lists::{granting_patient, reads},
-        lookup,
-        screening::{self, Permitted},
-    },
-    error,
-    ids::Id,
-    keys::is_office,
-    model::{Record, Subject},
-    office,
-    page::{self, PAGE_MAX, Page},
-    person,
-    state_keys::records as keys,
-    vocabulary::{Decision, Effect, Purpose, Verb},
-};
+use crate::claimed_records::Claimed;
+use crate::consent::decision::{Facts, Question, Reader, decide};
+use crate::consent::lists::{granting_patient, reads};
+use crate::consent::screening::{self, Permitted};
+use crate::consent::{Grant, lookup};
+use crate::ids::Id;
+use crate::keys::is_office;
+use crate::model::{Record, Subject};
+use crate::page::{self, PAGE_MAX, Page};
+use crate::state_keys::records as keys;
+use crate::vocabulary::{Decision, Effect, Purpose, Verb};
+use crate::{error, office, person};
 
 /// Most records that one call looks at; then its page ends, however short.
 pub(super) const SCAN_MAX: usize = 10_000;

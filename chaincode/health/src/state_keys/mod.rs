@@ -1,5 +1,6 @@
 //! The state keys of people, organisations and records, which most contracts read. [`crate::model`] has the main values.
 
+pub(crate) mod claims;
 pub(crate) mod identity;
 pub(crate) mod records;
 

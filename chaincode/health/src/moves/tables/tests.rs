@@ -36,12 +36,12 @@ const STAYING: &[&str] = &[
     "apreserved apreservedday apdeposit",
 ];
 
-/// The tables that the sources under `path` build keys for, by a literal or by a constant of the same file.
+/// The tables that the sources under `path` build keys for, by a literal, a constant of the same file, or one that claims shares.
 fn tables_in(path: &Path) -> Vec<String> {
     if path.is_dir() {
         return fs::read_dir(path).unwrap().flat_map(|it| tables_in(&it.unwrap().path())).collect();
     }
-    let text = fs::read_to_string(path).unwrap();
+    let text = fs::read_to_string(path).unwrap() + include_str!("../../state_keys/claims.rs");
     let name = |call: &str| {
         let first = call.split_once(',')?.0.trim();
         let constant = text.split_once(&format!("const {first}: &str = "));

@@ -3,13 +3,14 @@
 use std::collections::BTreeMap;
 
 use carecord_chaincode::{Context, ContractError};
+use serde::Deserialize;
 use sha2::{Digest, Sha256};
 
-use super::{Claim, index, keys};
 use crate::{
     consent::decision::Facts,
     ids::{Id, MspId},
     page,
+    state_keys::claims as keys,
 };
 
 /// The tag of records that are claims on an insurer: consent to payment opens these to it.
@@ -22,6 +23,13 @@ pub fn record_tag(insurer: &MspId) -> Id {
 /// The records that a patient's claims name, each with the tags of the insurers that it was claimed from.
 #[derive(Default)]
 pub(crate) struct Claimed(BTreeMap<Id, Vec<Id>>);
+
+/// The fields of a stored claim that matter here.
+#[derive(Deserialize)]
+struct Claim {
+    insurer: MspId,
+    record: Id,
+}
 
 // === impl Claimed ===
 
@@ -52,12 +60,10 @@ impl Claimed {
             let record = ids.next();
             named.extend(ids.next().map(|claim| (record, claim)));
         }
-        if !index::is_complete(context)? {
-            named.extend(
-                index::ids(context, keys::CLAIM_OF, &["p", prefix[0]])?
-                    .into_iter()
-                    .map(|claim| (None, claim)),
-            );
+        if context.bytes(&keys::indexed())?.is_none() {
+            for mut attributes in page::whole(context, keys::CLAIM_OF, &["p", prefix[0]])? {
+                named.extend(attributes.pop().and_then(Id::new).map(|claim| (None, claim)));
+            }
         }
         let mut records = BTreeMap::<Id, Vec<Id>>::new();
         for (record, id) in named {
