@@ -49,10 +49,11 @@ use carecord_sdk::Effect;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use futures::FutureExt;
 
+use crate::admin::configuring;
 use crate::codes::Code;
+use crate::consortium::enrolment;
 use crate::error::{Exit, Failure, Outcome};
 use crate::output::{Format, Output};
-use crate::{configuring, people};
 
 /// A permissioned health ledger that speaks Hyperledger Fabric's wire protocols.
 #[derive(Debug, Parser)]
@@ -193,7 +194,7 @@ enum Command {
 
 /// All commands and their options, for completions and manual pages.
 pub fn command() -> clap::Command {
-    let mut root = Arguments::command().version(crate::version::text());
+    let mut root = Arguments::command().version(crate::base::version::text());
     help::examples::add_to(&mut root);
     irreversible::add_option(&mut root);
     help::with_first_page(root)
@@ -201,7 +202,7 @@ pub fn command() -> clap::Command {
 
 /// Reads the command line and runs the command.
 pub fn main() -> ExitCode {
-    let line = crate::consortium::sources::command_line();
+    let line = crate::consortium::management::sources::command_line();
     let words = Vec::from_iter(line.iter().skip(1).map(|word| word.to_str().unwrap_or_default()));
     // Without arguments nothing was asked for, so nothing went wrong.
     if let Some(mut page) =
@@ -213,7 +214,7 @@ pub fn main() -> ExitCode {
     let matches = usage::parse(command, &line);
     let host = matches.as_ref().ok().and_then(host::Host::of);
     let permitted = matches.as_ref().map_or(Ok(()), |matches| {
-        crate::ownership::check(matches).and_then(|()| irreversible::confirm(matches))
+        crate::base::ownership::check(matches).and_then(|()| irreversible::confirm(matches))
     });
     let arguments = match matches.and_then(|matches| Arguments::from_arg_matches(&matches)) {
         Ok(arguments) => arguments,
@@ -232,7 +233,7 @@ pub fn main() -> ExitCode {
             return ExitCode::from(Exit::Usage as u8);
         }
     };
-    crate::log_file::keep_bounded();
+    crate::base::log_file::keep_bounded();
     let output = Output::new(arguments.output, arguments.quiet);
     match permitted.and_then(|()| host::around(host, output, || traced(arguments, output))) {
         // Only nodes log, and their last words are a line of that.
@@ -348,11 +349,13 @@ fn dispatch(command: Command, output: Output) -> Outcome<()> {
         Command::Identity(command) => in_runtime(command.run(output)),
         Command::Record(command) => health(output, command.run(output)),
         Command::Storage(command) => health(output, command.run(output)),
-        Command::Consent(command) => health(output, command.run(output, crate::circles::found)),
+        Command::Consent(command) => {
+            health(output, command.run(output, crate::consortium::circles::found))
+        }
         Command::Emergency(command) => health(output, command.run(output)),
         Command::Office(command) => health(output, command.run(output)),
         Command::Guardian(command) => health(output, command.run(output)),
-        Command::Key(command) => health(output, command.run(output, people::enrol_patient)),
+        Command::Key(command) => health(output, command.run(output, enrolment::enrol_patient)),
         Command::Audit(command) => health(
             output,
             command.run(output, |session, channel, user| {
@@ -363,17 +366,20 @@ fn dispatch(command: Command, output: Output) -> Outcome<()> {
         ),
         Command::Visit(command) => health(output, command.run(output)),
         Command::Money(command) => health(output, command.run(output)),
-        Command::Claim(command) => health(output, command.run(output, crate::circles::found)),
+        Command::Claim(command) => {
+            health(output, command.run(output, crate::consortium::circles::found))
+        }
         Command::Circle(command) => in_runtime(command.run(output)),
         Command::Home(command) => in_runtime(command.run(output)),
         Command::Monitor(command) => health(output, command.run(output)),
         Command::Study(command) => health(output, command.run(output)),
         Command::Question(command) => health(output, command.run(output)),
         Command::Sync(command) => in_runtime(command.run(output)),
-        Command::Fhir(command) => in_runtime(
-            command
-                .run(output, |session, by, channel| Box::pin(people::admit(session, by, channel))),
-        ),
+        Command::Fhir(command) => {
+            in_runtime(command.run(output, |session, by, channel| {
+                Box::pin(enrolment::admit(session, by, channel))
+            }))
+        }
         Command::Chaincode(command) => in_runtime(command.run(output)),
         Command::Private(command) => in_runtime(command.run(output)),
         Command::Tx(command) => in_runtime(command.run(output)),

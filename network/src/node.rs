@@ -33,4 +33,5 @@ mod watch;
 
 pub use run::{run, run_with};
 
-pub use crate::node_config::{self as config, Kind};
+pub use crate::base::node_config as config;
+pub use crate::base::node_config::Kind;

@@ -8,20 +8,20 @@ use std::sync::atomic::Ordering;
 use clap::Subcommand;
 use serde_json::json;
 
-use crate::backup::{self, Job, Listed, Manifest};
-use crate::catch_up;
+use crate::admin::vault_check::Check;
+use crate::base::phrase_encryption::passphrase;
 use crate::cli::host;
 use crate::cli::interrupt::wait_for_interrupt_or_hangup;
 use crate::cli::target::Folder;
 use crate::clock::moment;
 use crate::codes::Code;
+use crate::consortium::portals::Home;
 use crate::error::{Failure, Outcome};
+use crate::host::backup::{self, Job, Listed, Manifest};
+use crate::host::catch_up;
 use crate::output::{Output, table};
-use crate::portals::Home;
-use crate::sealed::passphrase;
 use crate::session::Session;
 use crate::state::NetworkDir;
-use crate::vault_check::Check;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Backup {

@@ -5,11 +5,11 @@ mod clients;
 use clap::{Args, Subcommand};
 use serde::Serialize;
 
-use crate::bench::{self, Call, HealthReport, HomesReport, Plan, Report, Target, Writes};
 use crate::cli::target::Chain;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::output::{Output, table};
+use crate::tools::bench::{self, Call, HealthReport, HomesReport, Plan, Report, Target, Writes};
 use clients::Clients;
 
 /// More calls than this under way measure queues, not the network.

@@ -7,12 +7,12 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use serde_json::json;
 
-use crate::bringup;
+use crate::admin::ca_client::{ca_of, client, registrar, said};
+use crate::base::node_config::Kind;
 use crate::cli::target::Folder;
 use crate::error::Outcome;
-use crate::membership::{ca_of, client, registrar, said};
+use crate::host::bringup;
 use crate::node;
-use crate::node_config::Kind;
 use crate::output::{Output, table};
 use crate::state::{NetworkDir, replace_file};
 

@@ -8,16 +8,16 @@ use carecord_health::vocabulary::OrgKind;
 use clap::Subcommand;
 use serde_json::json;
 
-use crate::backup::status::BackupStatus;
 use crate::cli::host;
 use crate::cli::target::Chain;
 use crate::codes::Code;
+use crate::consortium::founding::Charter;
+use crate::consortium::{circles, enrolment};
 use crate::error::{Failure, Outcome};
-use crate::founding::Charter;
+use crate::host::backup::status::BackupStatus;
 use crate::output::{Output, table};
 use crate::session::{Session, from_sdk};
 use crate::wallet::Wallet;
-use crate::{circles, people};
 
 const NO_BACKUP: &str = "this host has no backup. If it is lost, the circle's claims cannot be opened. \
     See `carecord backup schedule --help`";
@@ -146,7 +146,8 @@ async fn enter(session: &Session, parent: &str, person: &str, with: &str) -> Out
 fn only_insurer(session: &Session) -> Outcome<&str> {
     let file = session.file();
     let names = file.organisations.iter().map(|it| it.name.as_str());
-    match Vec::from_iter(names.filter(|name| people::kind_of(file, name) == OrgKind::Insurer))[..] {
+    match Vec::from_iter(names.filter(|name| enrolment::kind_of(file, name) == OrgKind::Insurer))[..]
+    {
         [only] => Ok(only),
         _ => Err(Failure::new(
             Code::Argument,

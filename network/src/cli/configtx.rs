@@ -7,9 +7,9 @@ use carecord_proto::common::Config;
 use clap::{Args, Subcommand};
 use prost::Message;
 
+use crate::admin::configtx;
+use crate::admin::configuring::compute_update;
 use crate::codes::Code;
-use crate::configtx;
-use crate::configuring::compute_update;
 use crate::error::{Failure, Outcome};
 use crate::state::replace_file;
 

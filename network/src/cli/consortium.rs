@@ -9,18 +9,18 @@ use serde_json::json;
 
 use super::target::Folder;
 use super::{Arguments, misread, run_silently};
-use crate::backup::check_passphrase;
+use crate::base::phrase_encryption::passphrase;
 use crate::codes::Code;
-use crate::consortium::apply::{Options, Run, shown};
-use crate::consortium::describe::{TEMPLATE, describe, is_current};
-use crate::consortium::file::{self, Host, Own};
-use crate::consortium::operator::Operator;
-use crate::consortium::{Commands, checklist};
+use crate::consortium::founding::Card;
+use crate::consortium::further_host::own_peer;
+use crate::consortium::management::apply::{Options, Run, shown};
+use crate::consortium::management::describe::{TEMPLATE, describe, is_current};
+use crate::consortium::management::file::{self, Host, Own};
+use crate::consortium::management::operator::Operator;
+use crate::consortium::management::{Commands, checklist};
 use crate::error::{Failure, Outcome};
-use crate::founding::Card;
-use crate::further_host::own_peer;
+use crate::host::backup::check_passphrase;
 use crate::output::{Output, table};
-use crate::sealed::passphrase;
 use crate::state::{NetworkDir, replace_file};
 
 const START_OVER: &str = "it has joined nothing yet. Empty its directory, and apply the file again";

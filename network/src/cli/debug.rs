@@ -8,9 +8,9 @@ use serde_json::json;
 use crate::cli::target::Folder;
 use crate::error::{Exit, Failure, Outcome};
 use crate::output::Output;
-use crate::scan::{self, Options, Terms};
 use crate::state::NetworkDir;
-use crate::support;
+use crate::tools::scan::{self, Options, Terms};
+use crate::tools::support;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Debug {

@@ -8,18 +8,19 @@ use clap::Args;
 
 use super::interrupt::wait_for_interrupt_or_hangup;
 use super::run_silently;
+use crate::base::demo_network::is_demo_network;
+use crate::base::process::Process;
+use crate::base::topology::Topology;
 use crate::codes::Code;
-use crate::demo::portal::establish;
-use crate::demo::{self, Patient, Report};
-use crate::demo_network::is_demo_network;
+use crate::consortium::homes::declared;
 use crate::error::{Failure, Outcome};
-use crate::homes::declared;
+use crate::host::bringup;
 use crate::output::Output;
-use crate::process::Process;
 use crate::session::Session;
+use crate::state;
 use crate::state::NetworkDir;
-use crate::topology::Topology;
-use crate::{bringup, state};
+use crate::tools::demo::portal::establish;
+use crate::tools::demo::{self, Patient, Report};
 
 const PATIENTS_MAX: usize = 10_000;
 /// Lines about what is left out.

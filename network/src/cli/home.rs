@@ -10,9 +10,9 @@ use serde_json::json;
 use crate::cli::host;
 use crate::cli::target::Chain;
 use crate::codes::Code;
+use crate::consortium::homes::shares::{self, Repaired};
+use crate::consortium::homes::{self, Agreement, Main, members, status};
 use crate::error::{Failure, Outcome};
-use crate::homes::shares::{self, Repaired};
-use crate::homes::{self, Agreement, Main, members, status};
 use crate::output::{Output, table};
 
 #[derive(Debug, Subcommand)]

@@ -7,14 +7,14 @@ use clap::ArgMatches;
 use futures::FutureExt;
 
 use super::in_runtime;
+use crate::admin::configuring::joined;
+use crate::admin::{configuring, member_status};
 use crate::codes::Code;
-use crate::configuring::joined;
+use crate::consortium::founding::{self, Member};
 use crate::error::{Failure, Outcome};
-use crate::founding::{self, Member};
 use crate::output::{Output, table};
 use crate::session::Session;
 use crate::state::{NetworkFile, UserEntry};
-use crate::{configuring, members};
 
 /// Commands that work on this machine's files and processes alone.
 const LOCAL: [&[&str]; 5] =
@@ -56,7 +56,7 @@ pub(super) fn around(
     }
     in_runtime(async {
         configuring::follow(&session).await;
-        crate::renewal::automatic::start_in_command(&session, output).await;
+        crate::consortium::renewal::automatic::start_in_command(&session, output).await;
         Ok(())
     })?;
     command().map_err(|failure| {
@@ -77,7 +77,7 @@ pub(super) fn around(
 /// That of the first channel that lacks any.
 pub(super) async fn lack_of_orderers(session: &Session) -> Option<String> {
     for channel in &session.file().channels {
-        if let Some(lack) = members::lack_of_orderers(session, channel).await {
+        if let Some(lack) = member_status::lack_of_orderers(session, channel).await {
             return Some(lack);
         }
     }

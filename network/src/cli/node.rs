@@ -9,10 +9,10 @@ use std::process::Command;
 
 use clap::{Args, Subcommand};
 
+use crate::base::node_config::{Kind, NodeConfig};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::node;
-use crate::node_config::{Kind, NodeConfig};
 use crate::output::Output;
 
 /// Settings of the allocator, which RocksDB uses too: all threads share one arena, and what is free goes back to the system

@@ -9,11 +9,11 @@ use serde_json::json;
 
 use super::host;
 use super::target::Folder;
-use crate::bringup::host::{FIRST_PORT, PORTS, Place};
 use crate::codes::Code;
+use crate::consortium::founding::check_host;
+use crate::consortium::further_host::{self, Addition, Export};
 use crate::error::{Exit, Failure, Outcome};
-use crate::founding::check_host;
-use crate::further_host::{self, Addition, Export};
+use crate::host::bringup::host::{FIRST_PORT, PORTS, Place};
 use crate::output::{Output, table};
 use crate::session::Session;
 use crate::state::NetworkDir;

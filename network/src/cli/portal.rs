@@ -13,12 +13,13 @@ use serde_json::json;
 
 use super::in_runtime;
 use super::target::{Caller, Chain, Folder};
+use crate::chain;
 use crate::codes::Code;
+use crate::consortium::enrolment;
+use crate::consortium::portals::Home;
 use crate::error::{Failure, Missing, Outcome};
 use crate::output::Output;
-use crate::portals::Home;
 use crate::state::NetworkDir;
-use crate::{chain, people};
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Portal {
@@ -99,7 +100,7 @@ impl Portal {
                 home.restart().and_then(|()| show(&home, output))
             }
             Self::Run { folder, organisation, operations } => {
-                crate::detached::await_starter();
+                crate::base::detached::await_starter();
                 run(&folder, &organisation, operations)
             }
             Self::Stop { folder, organisation } => {
@@ -175,12 +176,12 @@ async fn open(caller: &Caller, output: Output) -> Outcome<()> {
     let own = homes.iter().find(|home| home.organisation == user.organisation);
     let home = own.or_else(|| homes.first()).ok_or_else(|| none(&user.organisation))?;
     let config = home.config()?;
-    if people::health_role(user).is_ok() {
-        people::register_organisations(&session, &config.channel, &user.organisation).await?;
+    if enrolment::health_role(user).is_ok() {
+        enrolment::register_organisations(&session, &config.channel, &user.organisation).await?;
         chain::settle(&session, &config.channel).await?;
     }
-    if people::is_person(user) {
-        people::register(&session, &config.channel, &[user])
+    if enrolment::is_person(user) {
+        enrolment::register(&session, &config.channel, &[user])
             .await
             .into_iter()
             .collect::<Outcome<()>>()?;

@@ -11,12 +11,12 @@ use clap::{Args, Subcommand};
 use prost::Message;
 use serde_json::{Value, json};
 
+use crate::admin::receipts::{self, Asked};
 use crate::chain;
 use crate::cli::target::Chain;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::output::{Output, table};
-use crate::receipts::{self, Asked};
 use crate::session::Session;
 
 /// How long to wait between two questions.

@@ -4,9 +4,9 @@ use clap::Args;
 use clap_complete::Shell;
 use serde_json::json;
 
+use crate::base::version;
 use crate::error::Outcome;
 use crate::output::Output;
-use crate::version;
 
 #[derive(Debug, Args)]
 pub(super) struct Completion {

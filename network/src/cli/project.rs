@@ -6,8 +6,8 @@ use clap::Subcommand;
 use serde_json::json;
 
 use crate::error::Outcome;
+use crate::fabric::project::{self, Finding, Level, Report};
 use crate::output::Output;
-use crate::project::{self, Finding, Level, Report};
 
 /// Locations of one finding that the text shows. The JSON has all.
 const SHOWN_LOCATIONS: usize = 5;

@@ -6,11 +6,11 @@ use std::time::Duration;
 use clap::Subcommand;
 use serde_json::json;
 
+use crate::admin::snapshots::{self, Shown, Snapshots};
 use crate::cli::target::{Chain, Folder};
 use crate::error::Outcome;
 use crate::output::{Output, table};
 use crate::session::Session;
-use crate::snapshots::{self, Shown, Snapshots};
 
 const HASH_SHOWN: usize = 16;
 

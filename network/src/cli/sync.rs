@@ -11,15 +11,15 @@ use clap::Args;
 use futures::FutureExt;
 use parking_lot::Mutex;
 
+use crate::base::process::Process;
+use crate::base::supervisor;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
+use crate::consortium::services::Service;
 use crate::error::{Failure, Outcome};
 use crate::output::Output;
-use crate::process::Process;
-use crate::services::Service;
 use crate::session::Session;
 use crate::state::UserEntry;
-use crate::supervisor;
 
 #[derive(Debug, Args)]
 pub(super) struct SyncService {
@@ -40,7 +40,7 @@ struct Monitor {
 
 impl SyncService {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
-        crate::detached::await_starter();
+        crate::base::detached::await_starter();
         let registry = Registry::new();
         let monitor = Monitor {
             address: self.operations,
@@ -74,7 +74,7 @@ impl Monitor {
 impl SyncObserver for Monitor {
     fn started(&self, session: &Session, user: &UserEntry, name: &str) -> Outcome<()> {
         self.metrics.round_start.set(now_unix_s());
-        crate::services::expiry::report(&self.registry, vec![user.clone()], None);
+        crate::consortium::services::expiry::report(&self.registry, vec![user.clone()], None);
         match self.serve(&Service::sync(session.dir(), &user.organisation, name)) {
             // With --journal, the network directory may be read-only.
             Err(failure) if self.address.is_none() => {

@@ -6,10 +6,10 @@ use clap::{Args, Subcommand};
 use serde_json::json;
 
 use super::target::Folder;
+use crate::admin::vault_check::{Check, Fault, Report};
 use crate::error::{Exit, Failure, Outcome};
 use crate::output::{Output, table};
 use crate::session::Session;
-use crate::vault_check::{Check, Fault, Report};
 
 /// The vault's own code for a damaged ciphertext.
 const DAMAGED: &str = "CR-VLT-023";

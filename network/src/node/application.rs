@@ -10,7 +10,7 @@ use carecord_health::{
 use carecord_peer::{Application, Channel, ChannelKind, Holders, Registration};
 use carecord_proto::{rwset::TxRwSet, transaction::Opened};
 
-use crate::own_ledger::{READER, stored};
+use crate::host::own_ledger::{READER, stored};
 
 pub(super) struct Health;
 

@@ -6,13 +6,13 @@ use std::time::Duration;
 use carecord_monitoring::Registry;
 use carecord_monitoring::metrics::BackupMetrics;
 
-use crate::background::in_session;
-use crate::background::{host_of, spawn};
-use crate::backup::schedule::{self, Settings};
-use crate::backup::status::{BackupStatus, check_presence};
-use crate::catch_up;
+use crate::base::background::in_session;
+use crate::base::background::{host_of, spawn};
 use crate::clock::{is_recent, now_unix_s};
 use crate::error::Outcome;
+use crate::host::backup::schedule::{self, Settings};
+use crate::host::backup::status::{BackupStatus, check_presence};
+use crate::host::catch_up;
 use crate::state::NetworkDir;
 
 const PAUSE: Duration = Duration::from_secs(5);

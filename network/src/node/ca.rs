@@ -13,12 +13,12 @@ use super::files::unusable;
 use super::operations::{Observed, listen};
 use super::reload::Renewable;
 use super::watch;
-use crate::catch_up::CatchUp;
+use crate::admin::ca_client::failure;
+use crate::base::node_config::NodeConfig;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::membership::failure;
-use crate::node_config::NodeConfig;
+use crate::host::catch_up::CatchUp;
 
 /// Runs the service until it is told to end.
 pub(super) async fn run(
@@ -32,7 +32,7 @@ pub(super) async fn run(
             Failure::new(Code::NodeConfig, "a CA node needs a [[cas]] section").at(&config.name)
         );
     }
-    crate::test_network::refuse_exposure(config)?;
+    crate::host::test_network::refuse_exposure(config)?;
     let cas = config.cas.iter().map(open).collect::<Outcome<Vec<_>>>()?;
     let (watched, progress) = (cas.clone(), catch_up.clone());
     let health = Arc::new(move || {
@@ -121,9 +121,11 @@ pub(super) fn check(config: &CaConfig) -> Outcome<()> {
         }
         Ok(())
     };
-    crate::hsm::retrying(loaded).map_err(failure)
+    crate::base::hsm::retrying(loaded).map_err(failure)
 }
 
 fn open(config: &CaConfig) -> Outcome<Arc<Ca>> {
-    crate::hsm::retrying(|| Ca::open(config, Arc::new(now_unix_s))).map(Arc::new).map_err(failure)
+    crate::base::hsm::retrying(|| Ca::open(config, Arc::new(now_unix_s)))
+        .map(Arc::new)
+        .map_err(failure)
 }

@@ -8,8 +8,8 @@ use carecord_health::{circle, home};
 use carecord_monitoring::Registry;
 use carecord_monitoring::metrics::AvailabilityMetrics;
 
-use crate::background::directory_of;
-use crate::background::spawn;
+use crate::base::background::directory_of;
+use crate::base::background::spawn;
 use crate::state::{ChannelEntry, NetworkFile};
 
 const PAUSE: Duration = Duration::from_secs(20);

@@ -11,11 +11,11 @@ use tokio::sync::Notify;
 use tokio::time::{Instant, timeout};
 
 use super::guard;
-use crate::certificates::{self, Certificate, next_update_of_crl};
+use crate::admin::configuring::{is_listed, msps};
+use crate::base::certificates::{self, Certificate, next_update_of_crl};
+use crate::base::node_config::NodeConfig;
 use crate::clock::now_unix_s;
-use crate::configuring::{is_listed, msps};
-use crate::node_config::NodeConfig;
-use crate::renewal::Settings;
+use crate::consortium::renewal::Settings;
 use crate::session::Session;
 
 /// How often certificates are looked at.

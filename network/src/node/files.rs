@@ -6,10 +6,10 @@ use carecord_comm::TlsIdentity;
 use carecord_proto::common::Block;
 use prost::Message;
 
+use crate::base::node_config::{NodeConfig, OperationsTlsConfig, TlsConfig};
+use crate::base::tls_pairs;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node_config::{NodeConfig, OperationsTlsConfig, TlsConfig};
-use crate::pairs;
 use crate::state::read_credential;
 
 // === impl NodeConfig ===
@@ -53,8 +53,8 @@ impl NodeConfig {
 impl TlsConfig {
     /// Own certificate and key.
     pub(super) fn identity(&self) -> Outcome<TlsIdentity> {
-        pairs::load(&self.certificate, &self.key)?
-            .map_err(|pairs::Unusable { path, error }| unusable(&path, &error))
+        tls_pairs::load(&self.certificate, &self.key)?
+            .map_err(|tls_pairs::Unusable { path, error }| unusable(&path, &error))
     }
 
     /// The same, and behind it the pair that is to follow it, if there is one: see [`TlsConfig::next`].
@@ -74,8 +74,8 @@ impl TlsConfig {
 
     /// The pair that lies beside the one in force until the channels' configurations name it: `next.crt`, `next.key`.
     pub(crate) fn next(&self) -> Self {
-        let certificate = self.certificate.with_file_name(pairs::NEXT_CERTIFICATE);
-        Self { certificate, key: self.key.with_file_name(pairs::NEXT_KEY), ..self.clone() }
+        let certificate = self.certificate.with_file_name(tls_pairs::NEXT_CERTIFICATE);
+        Self { certificate, key: self.key.with_file_name(tls_pairs::NEXT_KEY), ..self.clone() }
     }
 
     /// PEM texts of the roots.
@@ -93,8 +93,8 @@ fn genesis_block(path: &Path) -> Outcome<Block> {
 
 /// A certificate or key that is there and cannot be used.
 pub(super) fn unusable(path: &Path, error: &dyn std::fmt::Display) -> Failure {
-    if crate::hsm::is_cause(error) {
-        return crate::hsm::failure(error).at(path.display());
+    if crate::base::hsm::is_cause(error) {
+        return crate::base::hsm::failure(error).at(path.display());
     }
     Failure::new(Code::Certificate, error)
         .at(path.display())

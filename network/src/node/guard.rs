@@ -8,11 +8,11 @@ use carecord_msp::{Msp, MspVersion, Signer, SigningIdentity, keystore};
 use carecord_proto::common::msp_role::MspRoleType;
 
 use super::files::unusable;
-use crate::certificates::Certificate;
+use crate::base::certificates::Certificate;
+use crate::base::node_config::NodeConfig;
 use crate::clock::{moment, now_unix_s};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node_config::NodeConfig;
 use crate::state::read_credential;
 
 /// Where an MSP folder has the CAs of its organisation's TLS certificates.
@@ -60,8 +60,9 @@ impl NodeConfig {
     /// The signer of the MSP folder, if it is a living identity of that MSP, and no person's.
     pub(crate) fn judged_signer(&self) -> Outcome<(SigningIdentity, Msp)> {
         let refused = |error: &dyn std::fmt::Display| unusable(&self.msp_dir, error);
-        let signer =
-            crate::hsm::retrying(|| keystore::load_signing_identity(&self.msp_dir, &self.msp_id));
+        let signer = crate::base::hsm::retrying(|| {
+            keystore::load_signing_identity(&self.msp_dir, &self.msp_id)
+        });
         let signer = signer.map_err(|error| refused(&error))?;
         let msp = keystore::load_msp_config(&self.msp_dir, &self.msp_id)
             .and_then(|msp| Msp::new(&msp, MspVersion::V3_0))

@@ -10,9 +10,9 @@ use tokio::sync::watch;
 use tonic::service::Interceptor;
 use tonic::{Request, Status};
 
+use crate::base::hsm;
+use crate::base::node_config::NodeConfig;
 use crate::codes::Code;
-use crate::hsm;
-use crate::node_config::NodeConfig;
 
 const INTERVAL: Duration = Duration::from_secs(10);
 /// Shorter than the time for which clients wait for two peers to agree.

@@ -7,7 +7,7 @@ use carecord_comm::{ClientAuth, ServerTls, TlsIdentity};
 use carecord_monitoring::operations::TlsSource;
 
 use super::files::unusable;
-use crate::certificates::Certificate;
+use crate::base::certificates::Certificate;
 use crate::error::Outcome;
 use crate::state::read_credential;
 

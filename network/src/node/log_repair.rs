@@ -9,13 +9,14 @@ use carecord_channel::Bundle;
 use carecord_proto::common::Block;
 use prost::Message;
 
-use crate::background::in_session;
+use crate::admin::member_status;
+use crate::base::background::in_session;
+use crate::chain;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::session::Session;
 use crate::state::host::all_kept;
 use crate::state::{ChannelEntry, NetworkDir, NodeEntry, remove_if_present};
-use crate::{chain, members};
 
 /// Writes a peer's damaged blocks again, as the first other peer has them whose blocks fit.
 pub(super) fn mend_blocks(host: &NetworkDir, channel: &str, damage: &Damage) -> Outcome<()> {
@@ -70,7 +71,7 @@ pub(super) fn prepare_cut(host: &NetworkDir, channel: &str, log: &Path) -> Outco
 fn serving(host: &NetworkDir, channel: &str) -> Outcome<(ChannelEntry, Vec<NodeEntry>)> {
     in_session(host.root(), async |session| {
         let entry = session.file().channel(Some(channel))?;
-        let heights = members::heights(session, entry).await;
+        let heights = member_status::heights(session, entry).await;
         Ok((entry.clone(), heights.into_iter().map(|(node, _)| node.clone()).collect()))
     })?
 }

@@ -5,10 +5,10 @@ use carecord_proto::common::{Block, ConfigUpdateEnvelope};
 use carecord_proto::envelope::Opened;
 use prost::Message;
 
+use crate::base::node_config::NodeConfig;
 use crate::clock::now_unix_s;
 use crate::error::{Failure, Outcome};
-use crate::node_config::NodeConfig;
-use crate::quorum_recovery::Point;
+use crate::host::quorum_recovery::Point;
 use crate::state::NetworkDir;
 use crate::state::host::all_kept;
 

@@ -9,7 +9,7 @@ use carecord_peer::Peer;
 use carecord_vault::VaultService;
 use carecord_vault::limits::{SWEEP_PAUSE, SWEEP_REST_MAX};
 
-use crate::own_ledger::stored;
+use crate::host::own_ledger::stored;
 
 /// How soon the end of a move is noticed.
 const PAUSE: Duration = Duration::from_secs(2);

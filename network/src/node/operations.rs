@@ -12,11 +12,11 @@ use tokio::net::TcpListener;
 use super::listener::ListenerTls;
 use super::liveness::Liveness;
 use super::revoked_clients::{Revocations, refuse_revoked};
+use crate::base::node_config::{NodeConfig, OperationsTlsConfig};
+use crate::base::version::revision;
+use crate::base::{metrics_token, supervisor};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node_config::{NodeConfig, OperationsTlsConfig};
-use crate::version::revision;
-use crate::{metrics_token, supervisor};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 /// The compiler, as `build.rs` has asked it.
@@ -76,7 +76,7 @@ impl Observed {
             health: vec![
                 (component.to_owned(), health),
                 ("hsm".to_owned(), hsm),
-                (crate::bringup::LIVENESS.to_owned(), live),
+                (crate::host::bringup::LIVENESS.to_owned(), live),
             ],
             version: Version { commit: revision().to_owned(), version: VERSION.to_owned() },
         };

@@ -21,12 +21,12 @@ use super::operations::{Observed, listen};
 use super::reload::Renewable;
 use super::revoked_clients::{Revocations, on_channels, refuse_revoked};
 use super::watch;
-use crate::background::directory_of;
-use crate::background::host_of;
+use crate::base::background::directory_of;
+use crate::base::background::host_of;
+use crate::base::node_config::NodeConfig;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::node::failure::stopped;
-use crate::node_config::NodeConfig;
 
 /// Runs the orderer until it is told to end or cannot go on.
 pub(super) async fn run(config: &NodeConfig, path: &Path, observed: &Observed) -> Outcome<()> {
@@ -35,7 +35,7 @@ pub(super) async fn run(config: &NodeConfig, path: &Path, observed: &Observed) -
     let identity = config.identity()?;
     let host = host_of(path);
     if let Some(file) = directory_of(path).and_then(|it| it.read().ok()) {
-        crate::bringup::lost_chain::restore_own(&file, config)?;
+        crate::host::bringup::lost_chain::restore_own(&file, config)?;
     }
     let settings =
         Config { asks_for_readmission: host.is_some(), ..orderer_config(config, &identity)? };

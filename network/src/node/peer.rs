@@ -19,11 +19,11 @@ use super::liveness::progress::{self, Position, Positions};
 use super::operations::Observed;
 use super::reload::Renewable;
 use super::{vault, watch};
-use crate::catch_up::CatchUp;
+use crate::base::node_config::NodeConfig;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::host::catch_up::CatchUp;
 use crate::node::failure::stopped;
-use crate::node_config::NodeConfig;
 use crate::state::host;
 
 /// How long calls under way may go on while the peer stops.
@@ -58,10 +58,10 @@ pub(super) async fn run(
     let gate = Gate::start(config, Arc::clone(&peer), catch_up.clone());
     let routes = vault::add_to(peer.routes_behind(gate.clone()), &vault, &gate);
     let handle = peer.serve(routes).await.map_err(|error| failed(config, &error))?;
-    crate::homes::watch::start(path, &peer, &vault);
+    crate::consortium::homes::watch::start(path, &peer, &vault);
     super::vault_key::guard(path, &config.data_dir, Arc::clone(&peer), vault.clone());
-    crate::verdict::watch::start(path, config, &peer, &observed.registry);
-    crate::further_host::relist_if_restored(path, catch_up);
+    crate::host::verdict::watch::start(path, config, &peer, &observed.registry);
+    crate::consortium::further_host::relist_if_restored(path, catch_up);
     let (watched, progress) = (Arc::clone(&peer), catch_up.clone());
     let health = Arc::new(move || watched.health().and_then(|()| progress.health()));
     let joined = Arc::clone(&peer);

@@ -8,7 +8,7 @@ use carecord_comm::{HttpsClient, TlsIdentity};
 use carecord_monitoring::CertificateMetrics;
 
 use super::guard;
-use crate::node_config::NodeConfig;
+use crate::base::node_config::NodeConfig;
 
 const PAUSE: Duration = Duration::from_secs(10);
 const PATIENCE: Duration = Duration::from_secs(5);

@@ -10,11 +10,11 @@ use carecord_monitoring::metrics::LogDamageMetrics;
 use parking_lot::Mutex;
 
 use super::{log_repair, run};
-use crate::background::{host_of, spawn};
+use crate::base::background::{host_of, spawn};
+use crate::base::node_config::Kind;
+use crate::base::node_config::NodeConfig;
+use crate::base::node_data;
 use crate::clock::now_unix_s;
-use crate::node_config::Kind;
-use crate::node_config::NodeConfig;
-use crate::node_data;
 use crate::state::{NetworkDir, NodeEntry};
 
 /// A node reads at most this many bytes after each pause, which is 145 GB a day.

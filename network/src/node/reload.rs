@@ -16,9 +16,9 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::Notify;
 
 use super::listener::ListenerTls;
+use crate::base::node_config::NodeConfig;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node_config::NodeConfig;
 
 const POLL: Duration = Duration::from_secs(1);
 /// An MSP's folder of revocation lists.

@@ -15,10 +15,10 @@ use carecord_ca::service::Ca;
 use carecord_channel::Bundle;
 use carecord_monitoring::operations::ClientSerial;
 
-use crate::background::directory_of;
-use crate::certificates::is_random_serial;
-use crate::configuring::{crl_entries, msps};
-use crate::renewal::has_revoked_tls;
+use crate::admin::configuring::{crl_entries, msps};
+use crate::base::background::directory_of;
+use crate::base::certificates::is_random_serial;
+use crate::consortium::renewal::has_revoked_tls;
 use crate::state::host::newest_kept;
 
 /// Whether the TLS certificate with a serial number is revoked.

@@ -16,12 +16,12 @@ use tokio::sync::Notify;
 use super::operations::Observed;
 use super::read_back::Logs;
 use super::{ca, lost, orderer, peer};
-use crate::catch_up::CatchUp;
-use crate::chaincodes;
+use crate::admin::chaincodes;
+use crate::base::node_config::Kind;
+use crate::base::node_config::NodeConfig;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node_config::Kind;
-use crate::node_config::NodeConfig;
+use crate::host::catch_up::CatchUp;
 
 /// How long a thread for heavy work stays when there is none; each holds memory of its own.
 const IDLE_THREAD: Duration = Duration::from_secs(1);
@@ -46,17 +46,17 @@ pub fn run_with(
     path: &Path,
     built_in: impl FnOnce() -> Vec<Arc<dyn Chaincode>>,
 ) -> Outcome<()> {
-    crate::detached::await_starter();
+    crate::base::detached::await_starter();
     let config = NodeConfig::load(path)?;
-    crate::node_data::prepare(&config, path)?;
+    crate::base::node_data::prepare(&config, path)?;
     let observed = Observed::new(&config, path)?;
     super::started::begin(&config, path);
     super::liveness::disk::watch(&config.data_dir);
     let config = if kind == Kind::Orderer { lost::forget(config)? } else { config };
-    carecord_comm::Introduction::tell_version(crate::version::text());
+    carecord_comm::Introduction::tell_version(crate::base::version::text());
     let runtime = runtime(config.threads)
         .map_err(|error| Failure::new(Code::NodeConfig, error).at(path.display()))?;
-    crate::renewal::automatic::start_in_node(path);
+    crate::consortium::renewal::automatic::start_in_node(path);
     Logs::watch(kind, &config, path, &observed.registry);
     if kind != Kind::Ca {
         super::backups::start(path, &observed.registry);

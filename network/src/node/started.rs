@@ -3,9 +3,9 @@
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
-use crate::node_config::NodeConfig;
-use crate::process::Process;
-use crate::supervisor;
+use crate::base::node_config::NodeConfig;
+use crate::base::process::Process;
+use crate::base::supervisor;
 
 static PID_FILE: OnceLock<PathBuf> = OnceLock::new();
 

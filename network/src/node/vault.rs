@@ -28,12 +28,12 @@ use tonic::service::Routes;
 use tonic::service::interceptor::InterceptedService;
 
 use super::hsm_probe::Gate;
-use crate::catch_up::CatchUp;
+use crate::base::node_config::{NodeConfig, VaultConfig};
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node_config::{NodeConfig, VaultConfig};
-use crate::own_ledger::{READER, stored};
+use crate::host::catch_up::CatchUp;
+use crate::host::own_ledger::{READER, stored};
 
 const CONTENTS: &str = "contents";
 const WRAPS: &str = "wraps";
@@ -56,7 +56,7 @@ pub(super) fn start(config: &NodeConfig, peer: &Arc<Peer>, dir: &Path) -> Outcom
     let contents = contents.map_err(failed)?;
     let name = vault_name(&config.msp_id, settings.address.as_ref().unwrap_or(&config.address));
     let ledger = Arc::new(OwnLedger(Arc::clone(peer)));
-    crate::further_host::require_shared_key(config, &dir.join(CUSTODIAN))?;
+    crate::consortium::further_host::require_shared_key(config, &dir.join(CUSTODIAN))?;
     let custodian = custodian_key(&dir.join(CUSTODIAN)).map_err(failed)?;
     let metrics = peer.config().metrics.vault.clone();
     let limits = limits(&settings);

@@ -15,9 +15,9 @@ use carecord_proto::protos::ChaincodeEvent;
 use carecord_vault::VaultService;
 use tokio::task::JoinHandle;
 
-use crate::homes::watch::held_channels;
-use crate::own_ledger::has_left;
-use crate::verdict::is_abandoned_at;
+use crate::consortium::homes::watch::held_channels;
+use crate::host::own_ledger::has_left;
+use crate::host::verdict::is_abandoned_at;
 
 /// How soon after its block a change is seen.
 const PAUSE: Duration = Duration::from_secs(1);

@@ -11,10 +11,10 @@ use carecord_health::home;
 use carecord_peer::Peer;
 use carecord_vault::VaultService;
 
-use crate::background::directory_of;
-use crate::background::in_thread;
-use crate::node_data::CUSTODIAN_KEY;
-use crate::people::register_organisation;
+use crate::base::background::directory_of;
+use crate::base::background::in_thread;
+use crate::base::node_data::CUSTODIAN_KEY;
+use crate::consortium::enrolment::register_organisation;
 use crate::session::Session;
 use crate::state::NetworkDir;
 

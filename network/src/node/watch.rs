@@ -9,8 +9,8 @@ use super::listener::ListenerTls;
 use super::reach;
 use super::reload::{Reloading, Renewable};
 use super::run::wait_for_end;
+use crate::base::node_config::NodeConfig;
 use crate::error::Outcome;
-use crate::node_config::NodeConfig;
 
 /// Follows the node's files, its certificates' ends and its listener. `shown` is shared with that, `beside` are its further ones.
 pub(super) async fn until_end(

@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-const TEMPLATE: &str = include_str!("../../src/consortium/template.toml");
+const TEMPLATE: &str = include_str!("../../src/consortium/management/template.toml");
 
 /// What `consortium apply` prints for a file on an empty host, and whether it succeeds.
 fn apply(text: &str, option: &str) -> (String, bool) {

@@ -16,8 +16,8 @@ pub(crate) mod client {
     pub mod state;
 }
 
-#[path = "../../../network/src"]
-pub(crate) mod network {
+#[path = "../../../network/src/base"]
+pub(crate) mod base {
     pub mod topology;
 }
 

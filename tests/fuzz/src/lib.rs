@@ -11,7 +11,7 @@ pub mod targets;
 mod world;
 
 // The borrowed topology looks for these at the root of its crate.
+use borrowed::base;
 use borrowed::client::{codes, error, missing, state};
-use borrowed::network::topology;
 
 pub use target::{Target, Way};

@@ -5,11 +5,11 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use serde_json::json;
 
-use crate::backup::schedule::{self, Settings};
 use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::host::backup::schedule::{self, Settings};
 use crate::output::Output;
 use crate::session::Session;
 

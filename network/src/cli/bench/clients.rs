@@ -9,12 +9,12 @@ use carecord_sdk::Gateway;
 use clap::Args;
 
 use super::{Load, answered, print};
-use crate::bench::{Plan, Report, Target};
-use crate::connection_profile::read::{GatewayPeer, gateway_peer};
+use crate::base::connection_profile::read::{GatewayPeer, gateway_peer};
 use crate::error::Outcome;
 use crate::output::Output;
 use crate::session::unusable;
 use crate::state::read_text;
+use crate::tools::bench::{Plan, Report, Target};
 
 const PLAINTEXT: &str = "the profile's grpc:// URL turns TLS off. If the peer uses TLS, write grpcs:// and give tlsCACerts. `carecord explain CR-CLI-006` lists other causes";
 

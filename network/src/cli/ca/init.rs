@@ -9,12 +9,12 @@ use carecord_ca::{Cost, Organisation, Validity, make_secret};
 use clap::Args;
 use serde_json::json;
 
+use crate::admin::ca_client::failure;
+use crate::admin::ca_client::said;
+use crate::base::node_config::{NodeConfig, TlsConfig};
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::membership::failure;
-use crate::membership::said;
-use crate::node_config::{NodeConfig, TlsConfig};
 use crate::output::Output;
 use crate::state::{read_credential, read_text, replace_file, replace_secret};
 
@@ -82,9 +82,9 @@ impl Init {
         let home =
             std::path::absolute(&self.home).map_err(|error| Failure::file(&self.home, &error))?;
         refuse_used(&home)?;
-        let passphrase = crate::sealed::passphrase(&self.passphrase_file)?;
+        let passphrase = crate::base::phrase_encryption::passphrase(&self.passphrase_file)?;
         let validity = Validity::days_from(now_unix_s(), CA_DAYS);
-        let token = crate::hsm::token_for(&[])?;
+        let token = crate::base::hsm::token_for(&[])?;
         let organisation = Organisation::create_in(
             token.as_ref(),
             &self.domain,

@@ -6,13 +6,13 @@ use clap::Args;
 use serde_json::json;
 
 use super::shown;
-use crate::certificates::{self, Certificate};
+use crate::base::certificates::{self, Certificate};
+use crate::base::node_config::NodeConfig;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
+use crate::consortium::renewal;
 use crate::error::{Exit, Failure, Outcome};
-use crate::node_config::NodeConfig;
 use crate::output::{Output, table};
-use crate::renewal;
 use crate::session::{Session, unusable};
 
 #[derive(Debug, Args)]

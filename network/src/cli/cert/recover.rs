@@ -7,9 +7,9 @@ use serde_json::json;
 
 use crate::cli::target::Folder;
 use crate::codes::Code;
+use crate::consortium::roots::{self, EXTENSION_DAYS};
 use crate::error::{Failure, Outcome};
 use crate::output::Output;
-use crate::roots::{self, EXTENSION_DAYS};
 use crate::session::Session;
 
 #[derive(Debug, Args)]

@@ -7,9 +7,9 @@ use crate::cli::channel::proposed;
 use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::codes::Code;
+use crate::consortium::renewal::{self, Renewed};
 use crate::error::{Failure, Outcome};
 use crate::output::{Output, Step, table};
-use crate::renewal::{self, Renewed};
 use crate::session::Session;
 
 #[derive(Debug, Args)]
@@ -123,7 +123,7 @@ impl Tally {
     }
 
     fn show(&self, output: Output) {
-        let now = crate::bringup::now_unix_s();
+        let now = crate::host::bringup::now_unix_s();
         let renewed = self.renewed.iter();
         let rows: Vec<_> = renewed
             .clone()

@@ -8,12 +8,12 @@ use carecord_proto::common::ConfigGroup;
 use clap::Args;
 use serde_json::json;
 
-use crate::certificates::Certificate;
+use crate::base::certificates::Certificate;
 use crate::cli::target::Folder;
 use crate::codes::Code;
+use crate::consortium::renewal;
 use crate::error::{Exit, Failure, Outcome};
 use crate::output::{Output, table};
-use crate::renewal;
 use crate::session::Session;
 use crate::state::{UserEntry, read_credential};
 
@@ -82,7 +82,7 @@ impl Revoke {
         });
         done.warn_of_stopped_nodes(output);
         if !users.is_empty() {
-            crate::catch_up::warn_of_unknown_certificates(&self.folder.dir, output);
+            crate::host::catch_up::warn_of_unknown_certificates(&self.folder.dir, output);
         }
         Ok(())
     }

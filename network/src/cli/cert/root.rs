@@ -5,14 +5,14 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use serde_json::json;
 
-use crate::bringup::CA_DAYS;
 use crate::cli::channel::proposed;
 use crate::cli::target::Folder;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
+use crate::consortium::roots::{Phase, Retirement, Rotation};
 use crate::error::{Failure, Outcome};
+use crate::host::bringup::CA_DAYS;
 use crate::output::{Output, table};
-use crate::roots::{Phase, Retirement, Rotation};
 use crate::session::Session;
 
 #[derive(Debug, Subcommand)]

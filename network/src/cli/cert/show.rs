@@ -6,7 +6,7 @@ use clap::Args;
 use serde_json::json;
 
 use super::shown;
-use crate::certificates::Certificate;
+use crate::base::certificates::Certificate;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};

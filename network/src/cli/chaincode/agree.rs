@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::json;
 
-use crate::chaincodes::{self, Definition, Deployment, Proposed};
+use crate::admin::chaincodes::{self, Definition, Deployment, Proposed};
 use crate::cli::host;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};

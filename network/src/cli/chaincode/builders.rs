@@ -6,10 +6,10 @@ use carecord_peer::Builder;
 use clap::{Args, Subcommand};
 use serde_json::json;
 
+use crate::base::node_config::NodeConfig;
 use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node_config::NodeConfig;
 use crate::output::{Output, table};
 use crate::session::Session;
 

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use serde_json::json;
 
-use crate::chaincodes::{self, Approval, Definition};
+use crate::admin::chaincodes::{self, Approval, Definition};
 use crate::cli::target::Chain;
 use crate::codes::Code;
 use crate::error::{Failure, Missing, Outcome};

@@ -7,7 +7,7 @@ use clap::Args;
 use serde_json::json;
 
 use super::source;
-use crate::chaincodes::{self, Deployment, Package, Source};
+use crate::admin::chaincodes::{self, Deployment, Package, Source};
 use crate::cli::target::Chain;
 use crate::error::Outcome;
 use crate::output::Output;

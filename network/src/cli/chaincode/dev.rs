@@ -7,7 +7,7 @@ use clap::Args;
 use serde_json::json;
 
 use super::source;
-use crate::chaincodes::{self, Deployment, Log, Source};
+use crate::admin::chaincodes::{self, Deployment, Log, Source};
 use crate::cli::target::Chain;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};

@@ -7,9 +7,9 @@ use clap::Args;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
+use crate::admin::configuring;
 use crate::cli::target::Chain;
 use crate::codes::Code;
-use crate::configuring;
 use crate::error::{Failure, Outcome};
 use crate::output::{Output, table};
 use crate::session::Session;

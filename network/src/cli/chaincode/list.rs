@@ -4,7 +4,7 @@ use carecord_proto::lifecycle::query_chaincode_definitions_result::ChaincodeDefi
 use clap::Args;
 use serde_json::json;
 
-use crate::chaincodes;
+use crate::admin::chaincodes;
 use crate::cli::target::Chain;
 use crate::error::Outcome;
 use crate::output::{Output, table};

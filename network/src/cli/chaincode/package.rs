@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Args;
 use serde_json::json;
 
-use crate::chaincodes::{self, Content, Package, Source};
+use crate::admin::chaincodes::{self, Content, Package, Source};
 use crate::cli::target::Folder;
 use crate::error::Outcome;
 use crate::output::{Output, table};

@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use sha2::{Digest, Sha256};
 
-use crate::chaincodes::{self, Log, Package, Supervised};
+use crate::admin::chaincodes::{self, Log, Package, Supervised};
 use crate::codes::Code;
 use crate::error::{Exit, Failure, Outcome};
 use crate::output::Output;

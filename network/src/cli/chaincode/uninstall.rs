@@ -3,7 +3,7 @@
 use clap::Args;
 use serde_json::json;
 
-use crate::chaincodes;
+use crate::admin::chaincodes;
 use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};

@@ -7,12 +7,12 @@ use prost::Message;
 use serde_json::json;
 
 use super::{Approve, Submit};
+use crate::admin::configtx;
+use crate::admin::configuring::{self, Current, Proposal, compute_update};
 use crate::cli::configtx::{config, write};
 use crate::cli::target::Folder;
-use crate::configtx;
-use crate::configuring::{self, Current, Proposal, compute_update};
+use crate::consortium::founding;
 use crate::error::Outcome;
-use crate::founding;
 use crate::output::Output;
 use crate::session::Session;
 use crate::state::UserEntry;

@@ -39,9 +39,13 @@ impl Create {
             "its members create it from their descriptors with `carecord network draft`, and each of them joins it",
         )?;
         let entry = self.entry(&session)?;
-        crate::new_channel::create_channel(&session, &entry, Duration::from_secs(self.timeout))
-            .await?;
-        crate::renewal::inherit_crls(&self.folder.dir, &entry.name, output).await;
+        crate::consortium::new_channel::create_channel(
+            &session,
+            &entry,
+            Duration::from_secs(self.timeout),
+        )
+        .await?;
+        crate::consortium::renewal::inherit_crls(&self.folder.dir, &entry.name, output).await;
         let peers = Vec::from_iter(session.file().peers_on(&entry));
         let value =
             json!({"schema": "carecord.channel-create/v1", "channel": entry, "peers": peers.len()});

@@ -6,12 +6,12 @@ use clap::Args;
 use prost::Message;
 use serde_json::json;
 
+use crate::admin::configuring::{self, consenters, genesis, settled};
+use crate::admin::participation;
 use crate::cli::target::Folder;
 use crate::codes::Code;
-use crate::configuring::{self, consenters, genesis, settled};
 use crate::error::{Failure, Outcome};
 use crate::output::Output;
-use crate::participation;
 use crate::session::Session;
 use crate::state::{ChannelEntry, NodeEntry};
 

@@ -5,9 +5,9 @@ use clap::Args;
 use serde_json::json;
 
 use super::config::Reader;
+use crate::admin::configuring;
 use crate::chain;
 use crate::cli::target::Folder;
-use crate::configuring;
 use crate::error::Outcome;
 use crate::output::{Output, table};
 use crate::session::Session;

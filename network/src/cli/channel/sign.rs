@@ -7,14 +7,14 @@ use carecord_proto::common::Envelope;
 use clap::Args;
 use serde_json::json;
 
+use crate::admin::configuring::organisation::{APPLICATION, ORDERER};
+use crate::admin::configuring::{self, Changed, Current, Proposal};
 use crate::cli::target::Folder;
 use crate::cli::{host, network};
-use crate::configuring::organisation::{APPLICATION, ORDERER};
-use crate::configuring::{self, Changed, Current, Proposal};
+use crate::consortium::founding;
 use crate::error::Outcome;
-use crate::founding;
+use crate::host::quorum_recovery::{self, Point};
 use crate::output::Output;
-use crate::quorum_recovery::{self, Point};
 use crate::session::Session;
 use crate::state::UserEntry;
 
@@ -117,7 +117,8 @@ impl Submit {
         let own = configuring::signer_of(user);
         configuring::refuse_dangers(&current, &envelope, &own, self.force)?;
         if !self.allow_record_loss {
-            Box::pin(crate::homes::refuse_lost_records(&session, &current, &envelope)).await?;
+            Box::pin(crate::consortium::homes::refuse_lost_records(&session, &current, &envelope))
+                .await?;
         }
         let changes = effect(&current, &proposal).unwrap_or_default();
         let patience = Duration::from_secs(self.timeout);
@@ -145,7 +146,7 @@ impl Submit {
         });
         let session = Session::open(&self.folder.dir)?;
         configuring::follow(&session).await;
-        crate::homes::members::follow(&session, &channel.name).await;
+        crate::consortium::homes::members::follow(&session, &channel.name).await;
         if let Some(out) = &self.out {
             output.text(&network::export(&session, channel, out).await?);
         }
@@ -177,7 +178,7 @@ async fn ordered(
         .filter(|node| {
             if node.role == "peer" { &members } else { &ordering }.contains(&node.organisation)
         })
-        .filter(|node| crate::process::Process::of_file(&node.pid_file).is_some())
+        .filter(|node| crate::base::process::Process::of_file(&node.pid_file).is_some())
         .collect();
     let deadline = Instant::now() + patience;
     let done = configuring::find(session, channel, user, envelope, current, deadline).await?;

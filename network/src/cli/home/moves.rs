@@ -8,8 +8,8 @@ use serde_json::json;
 
 use crate::cli::target::Chain;
 use crate::codes::Code;
+use crate::consortium::homes::certify::certify;
 use crate::error::{Failure, Outcome};
-use crate::homes::certify::certify;
 use crate::output::{Output, table};
 use crate::session::{Session, from_sdk, retry};
 use crate::wallet::{Names, Wallet};

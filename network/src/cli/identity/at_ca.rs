@@ -5,11 +5,11 @@ use std::path::PathBuf;
 use carecord_ca::client::{Client, Credential, read_msp};
 use clap::Args;
 
+use crate::admin::ca_client::failure;
+use crate::admin::ca_client::{ca_of, client, registrar, said};
 use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::membership::failure;
-use crate::membership::{ca_of, client, registrar, said};
 use crate::state::{NetworkDir, NodeEntry, read_credential};
 
 /// Which CA: an organisation's of the network folder, or one at an address.

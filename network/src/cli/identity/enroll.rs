@@ -8,12 +8,12 @@ use clap::Args;
 use serde_json::{Value, json};
 
 use super::at_ca::AtCa;
-use crate::certificates::Certificate;
+use crate::admin::ca_client::failure;
+use crate::admin::ca_client::said;
+use crate::base::certificates::Certificate;
+use crate::base::hsm;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::hsm;
-use crate::membership::failure;
-use crate::membership::said;
 use crate::output::Output;
 use crate::state::{NetworkDir, UserEntry, read_text};
 
@@ -115,7 +115,7 @@ impl Enroll {
             let mut file = NetworkDir::new(&self.at.folder.dir)?.read()?;
             // Another organisation may have a user of the same name.
             file.users.retain(|it| self.at.ca.as_ref().is_none_or(|own| *own == it.organisation));
-            crate::people::check_new_name(&file, user)?;
+            crate::consortium::enrolment::check_new_name(&file, user)?;
         }
         let options = match self.user {
             Some(_) => self.wish.options()?,

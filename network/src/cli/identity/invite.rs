@@ -14,9 +14,9 @@ use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::clock::{moment, now_unix_s};
 use crate::codes::Code;
+use crate::consortium::enrolment::{self, Invited};
 use crate::error::{Failure, Outcome};
 use crate::output::Output;
-use crate::people::{self, Invited};
 use crate::session::Session;
 use crate::state::NetworkDir;
 use crate::wallet::Wallet;
@@ -82,7 +82,7 @@ impl Invite {
             role: &self.role,
             until_unix_s: now_unix_s() + self.hours * 3_600,
         };
-        let words = people::invite(&session, channel, &invited, &self.out).await?;
+        let words = enrolment::invite(&session, channel, &invited, &self.out).await?;
         let until = moment(invited.until_unix_s);
         let value = json!({"schema": "carecord.invited/v1", "name": self.name, "file": self.out, "until": until, "words": words});
         output.result(&value, || {
@@ -100,7 +100,7 @@ impl Invite {
 impl Accept {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let dir = NetworkDir::new(&self.folder.dir)?;
-        let name = people::accept(&dir, &self.file, || {
+        let name = enrolment::accept(&dir, &self.file, || {
             host::heard(self.words, "type the invitation's passphrase")
         })?;
         output.note(&format!(
@@ -110,7 +110,7 @@ impl Accept {
         let session = Session::open(dir.root())?;
         let (user, channel) = (session.file().user(&name)?, &session.file().channel(None)?.name);
         let (begun, mut is_told) = (Instant::now(), false);
-        while let Err(failure) = people::register_key(&session, channel, user).await {
+        while let Err(failure) = enrolment::register_key(&session, channel, user).await {
             if !failure.is(ABSENT) && !failure.is(PERSON) {
                 return Err(failure);
             }
@@ -140,7 +140,7 @@ impl Accept {
 impl Know {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let dir = NetworkDir::new(&self.folder.dir)?;
-        people::check_new_name(&dir.read()?, &self.name)?;
+        enrolment::check_new_name(&dir.read()?, &self.name)?;
         let id = Id::new(self.id.trim().to_ascii_lowercase()).ok_or_else(|| {
             Failure::new(Code::Argument, "an id has 32 hexadecimal digits")
                 .hint("`carecord identity show NAME` prints it on the user's own machine")

@@ -7,14 +7,14 @@ use clap::Args;
 use serde_json::json;
 
 use super::at_ca::AtCa;
+use crate::admin::ca_client::said;
 use crate::chain;
 use crate::cli::host;
 use crate::cli::target::Chain;
 use crate::codes::Code;
+use crate::consortium::enrolment;
 use crate::error::{Failure, Outcome};
-use crate::membership::said;
 use crate::output::Output;
-use crate::people;
 use crate::session::Session;
 use crate::state::{NetworkDir, NetworkFile, UserEntry};
 use crate::wallet::Wallet;
@@ -89,16 +89,19 @@ impl Register {
         } else {
             let (organisation, person) = self.new_person(&file, name)?;
             let (session, role) = (chain_of.open()?, person.role.as_deref().unwrap_or_default());
-            people::check_keeps_kind(&session, chain_of.channel(&session)?, organisation, role)
+            enrolment::check_keeps_kind(&session, chain_of.channel(&session)?, organisation, role)
                 .await?;
-            people::enrol_all(&dir, organisation, &[person])?;
+            enrolment::enrol_all(&dir, organisation, &[person])?;
         }
         let session = chain_of.open()?;
         let channel = chain_of.channel(&session)?;
         let user = session.file().user(name)?;
-        people::register_organisations(&session, channel, &user.organisation).await?;
+        enrolment::register_organisations(&session, channel, &user.organisation).await?;
         chain::settle(&session, channel).await?;
-        people::register(&session, channel, &[user]).await.into_iter().collect::<Outcome<()>>()?;
+        enrolment::register(&session, channel, &[user])
+            .await
+            .into_iter()
+            .collect::<Outcome<()>>()?;
         let id = Wallet::open(user)?.id().to_string();
         let value = json!({
             "schema": "carecord.registration/v1", "user": user.name, "subject": id, "role": user.role,
@@ -111,7 +114,7 @@ impl Register {
     async fn enrolled(&self, output: Output) -> Outcome<()> {
         let session = Session::open(&self.at.folder.dir)?;
         host::required(session.file(), "`carecord identity register NAME` makes people in it")?;
-        let entered = people::enter_enrolled(
+        let entered = enrolment::enter_enrolled(
             &session,
             &session.file().channel(self.channel.as_deref())?.name,
         )
@@ -160,7 +163,7 @@ impl Register {
         let organisation =
             self.organisation.as_deref().or(own).ok_or_else(|| needs("--organisation"))?;
         let role = self.role.clone().ok_or_else(|| needs("--role"))?;
-        people::check_role(&role)?;
+        enrolment::check_role(&role)?;
         let kinds = [KeyKind::P256, KeyKind::P384, KeyKind::Ed25519];
         let key = kinds.into_iter().find(|kind| kind.name() == self.key).ok_or_else(|| {
             Failure::new(Code::Argument, format!("{:?} is not a key type", self.key))

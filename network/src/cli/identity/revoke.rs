@@ -9,11 +9,11 @@ use clap::Args;
 use serde_json::json;
 
 use super::at_ca::AtCa;
+use crate::admin::ca_client::said;
 use crate::codes::Code;
+use crate::consortium::portals::PortalAccount;
 use crate::error::{Failure, Outcome};
-use crate::membership::said;
 use crate::output::Output;
-use crate::portals::PortalAccount;
 use crate::session::Session;
 use crate::state::{NetworkDir, replace_file};
 
@@ -47,7 +47,7 @@ impl Revoke {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         self.revoke(output).await?;
         if self.id.is_some() && self.at.url.is_none() && !self.lost_devices {
-            crate::catch_up::warn_of_unknown_certificates(&self.at.folder.dir, output);
+            crate::host::catch_up::warn_of_unknown_certificates(&self.at.folder.dir, output);
         }
         Ok(())
     }

@@ -6,8 +6,8 @@ use serde_json::json;
 
 use super::at_ca::AtCa;
 use super::standing::Standing;
+use crate::admin::ca_client::said;
 use crate::error::Outcome;
-use crate::membership::said;
 use crate::output::{Output, table};
 use crate::session::Session;
 use crate::state::UserEntry;

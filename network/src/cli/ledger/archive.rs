@@ -7,14 +7,14 @@ use carecord_blocks::record_log::{self, Moved};
 use clap::Args;
 use serde_json::json;
 
+use crate::base::node_config::NodeConfig;
+use crate::base::node_data::{block_logs, channels_dir};
+use crate::base::process::Process;
 use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::error::{Failure, Missing, Outcome};
 use crate::node::failure::stopped;
-use crate::node_config::NodeConfig;
-use crate::node_data::{block_logs, channels_dir};
 use crate::output::{Output, table};
-use crate::process::Process;
 use crate::session::Session;
 use crate::state::NodeEntry;
 

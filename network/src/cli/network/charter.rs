@@ -6,16 +6,16 @@ use clap::Args;
 use futures::future::join_all;
 use serde_json::json;
 
+use crate::admin::{configuring, member_status};
+use crate::base::fingerprint_words;
 use crate::cli::host::{self, members_json, members_table};
 use crate::cli::target::Folder;
+use crate::consortium::founding::{self, Charter, Member};
 use crate::error::Outcome;
-use crate::founding::{self, Charter, Member};
 use crate::output::Output;
 use crate::session::Session;
 use crate::state::host::newest_kept;
 use crate::state::{ChannelEntry, NetworkDir};
-use crate::words;
-use crate::{configuring, members};
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Draft {
@@ -61,7 +61,8 @@ impl Draft {
         let charter = founding::draft(&self.cards, &self.channel, self.chaincodes)?;
         charter.write(&self.out)?;
         let all = charter.members();
-        let resolved = join_all(all.iter().map(|member| members::resolves(member.host()))).await;
+        let resolved =
+            join_all(all.iter().map(|member| member_status::resolves(member.host()))).await;
         for (member, _) in all.iter().zip(resolved).filter(|(_, resolves)| !resolves) {
             output.note(&format!(
                 "warning: {} of {} does not resolve from here yet",
@@ -89,7 +90,12 @@ impl Show {
         host::required(&file, "`carecord org list` shows its members")?;
         let channel = file.channel(self.channel.as_deref())?;
         let members = Member::all_of(&newest_kept(&channel.genesis_file)?.1);
-        show(&channel.name, &members, &words::of_block(&configuring::genesis(channel)?)?, output);
+        show(
+            &channel.name,
+            &members,
+            &fingerprint_words::of_block(&configuring::genesis(channel)?)?,
+            output,
+        );
         Ok(())
     }
 }

@@ -7,12 +7,12 @@ use futures::future::join_all;
 use serde::Serialize;
 use serde_json::json;
 
+use crate::admin::member_status::{self, Line, Seen};
 use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::codes::Code;
+use crate::consortium::founding::{self, Charter, Member};
 use crate::error::{Failure, Outcome};
-use crate::founding::{self, Charter, Member};
-use crate::members::{self, Line, Seen};
 use crate::output::{Output, table};
 use crate::session::Session;
 use crate::state::host::newest_kept;
@@ -81,14 +81,14 @@ impl Check {
         })?;
         Ok((
             Member::all_of(&newest_kept(&channel.genesis_file)?.1),
-            Some(members::seen(&session, channel).await),
+            Some(member_status::seen(&session, channel).await),
         ))
     }
 }
 
 async fn row(member: &Member, address: &str, seen: Option<&[Seen]>) -> Row {
     let node = seen.into_iter().flatten().find(|it| it.address == address);
-    let (ok, found) = match (members::line(address).await, node) {
+    let (ok, found) = match (member_status::line(address).await, node) {
         (Line::Broken(why), _) => (false, why),
         (Line::Refused, _) if seen.is_none() => {
             (true, "the host answers; nothing listens yet".to_owned())

@@ -6,17 +6,17 @@ use clap::Args;
 use serde_json::json;
 
 use super::up::for_applications;
-use crate::bringup::init_demo;
+use crate::base::demo_network::is_demo_network;
 use crate::cli::demo::{bring_up, program, shell_word};
 use crate::cli::run_silently;
 use crate::cli::target::Folder;
 use crate::codes::Code;
-use crate::demo::portal::{add_portal, establish};
-use crate::demo_network::is_demo_network;
+use crate::consortium::portals::Home;
 use crate::error::{Failure, Outcome};
+use crate::host::bringup::init_demo;
 use crate::output::{Output, table};
-use crate::portals::Home;
 use crate::state::NetworkDir;
+use crate::tools::demo::portal::{add_portal, establish};
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Demo {

@@ -3,11 +3,11 @@
 use clap::Args;
 use serde_json::json;
 
-use crate::bringup;
+use crate::base::plural::counted;
 use crate::cli::target::Folder;
 use crate::error::Outcome;
+use crate::host::bringup;
 use crate::output::Output;
-use crate::plural::counted;
 use crate::state::NetworkDir;
 
 #[derive(Debug, Args)]
@@ -25,7 +25,7 @@ impl Down {
     pub(super) fn run(self, output: Output) -> Outcome<()> {
         let dir = NetworkDir::new(&self.folder.dir)?;
         let stopped = if self.nodes.is_empty() {
-            crate::shutdown::stop_with_services(&dir)?
+            crate::consortium::shutdown::stop_with_services(&dir)?
         } else {
             let file = dir.read()?;
             let named = self.nodes.iter().map(|name| file.own_node(name));

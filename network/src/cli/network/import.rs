@@ -6,7 +6,7 @@ use clap::Args;
 use serde_json::json;
 
 use crate::error::Outcome;
-use crate::import::{self, HostReport};
+use crate::fabric::import::{self, HostReport};
 use crate::output::{Output, table};
 
 /// Hexadecimal digits of a hash that the table shows.

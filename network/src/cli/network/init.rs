@@ -5,12 +5,12 @@ use std::path::PathBuf;
 use clap::Args;
 use serde_json::json;
 
-use crate::bringup;
+use crate::base::topology::Topology;
 use crate::cli::target::Folder;
 use crate::error::Outcome;
+use crate::host::bringup;
 use crate::output::Output;
 use crate::state::NetworkDir;
-use crate::topology::Topology;
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Init {

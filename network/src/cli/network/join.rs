@@ -6,14 +6,14 @@ use std::time::Duration;
 use clap::Args;
 use serde_json::json;
 
+use crate::base::fingerprint_words;
 use crate::cli::host::{self, members_table};
 use crate::cli::target::Folder;
 use crate::codes::Code;
+use crate::consortium::founding::{self, Charter, Joining};
 use crate::error::{Failure, Outcome};
-use crate::founding::{self, Charter, Joining};
 use crate::output::Output;
 use crate::state::NetworkDir;
-use crate::words;
 
 const FIRST: &str = "create a host first with `carecord org new NAME --host HOST --out NAME.card`, in its own directory";
 
@@ -54,7 +54,7 @@ impl Join {
         let charter = Charter::read(&self.file)?;
         let (channel, own) = (charter.channel(), charter.words()?);
         output.note(&format!("{}\nread to the others: {own}", members_table(&charter.members())));
-        words::compare(
+        fingerprint_words::compare(
             &own,
             &host::heard(self.words, "type the fingerprint that another member reads to you")?,
         )?;
@@ -63,7 +63,7 @@ impl Join {
         output.note("the file has your descriptor unchanged. The genesis block is installed, and this host's nodes are running");
         let chaincodes =
             founding::wait(&dir, channel, Duration::from_secs(self.timeout), output).await?;
-        crate::renewal::inherit_crls(dir.root(), channel, output).await;
+        crate::consortium::renewal::inherit_crls(dir.root(), channel, output).await;
         let value = json!({"schema": "carecord.joined/v1", "channel": channel, "organisation": file.name, "chaincodes": chaincodes});
         output.result(&value, || {
             format!("{} is on channel {channel}; in force: {}", file.name, chaincodes.join(", "))

@@ -2,8 +2,8 @@
 
 use clap::Args;
 
+use crate::base::connection_profile;
 use crate::cli::target::Folder;
-use crate::connection_profile;
 use crate::error::Outcome;
 use crate::output::Output;
 use crate::state::NetworkDir;

@@ -5,9 +5,9 @@ use std::path::PathBuf;
 use clap::Args;
 use serde_json::json;
 
-use crate::bringup::scrape;
 use crate::cli::target::Folder;
 use crate::error::Outcome;
+use crate::host::bringup::scrape;
 use crate::output::Output;
 use crate::state::NetworkDir;
 

@@ -7,17 +7,18 @@ use carecord_proto::block;
 use clap::Args;
 use serde_json::json;
 
+use crate::admin::configuring;
+use crate::admin::configuring::Current;
+use crate::base::process::Process;
 use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::codes::Code;
-use crate::configuring::Current;
+use crate::consortium::founding::Charter;
 use crate::error::{Failure, Outcome};
-use crate::founding::Charter;
+use crate::host::bringup;
 use crate::output::Output;
-use crate::process::Process;
 use crate::state::host::newest_kept;
 use crate::state::{ChannelEntry, NetworkDir};
-use crate::{bringup, configuring};
 
 const RESTART_TIMEOUT: Duration = Duration::from_secs(60);
 

@@ -3,12 +3,12 @@
 use clap::Args;
 use serde_json::json;
 
-use crate::bringup::unfinished;
+use crate::base::plural::counted;
 use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::error::Outcome;
+use crate::host::bringup::unfinished;
 use crate::output::Output;
-use crate::plural::counted;
 use crate::state::NetworkDir;
 
 const SCHEMA: &str = "carecord.remove/v1";
@@ -37,7 +37,7 @@ impl Remove {
                 &dir.read()?,
                 "this is a consortium's host, and its data may be needed for years. If it has partners, leave with `carecord org leave` first. Then stop it with `carecord network down`, and delete its directory yourself",
             )?;
-            let stopped = crate::shutdown::stop_with_services(&dir)?;
+            let stopped = crate::consortium::shutdown::stop_with_services(&dir)?;
             unfinished::empty(&dir)?;
             stopped
         };

@@ -5,14 +5,16 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use serde_json::json;
 
+use crate::chain;
 use crate::cli::run_silently;
 use crate::clock::{moment, now_unix_s};
 use crate::codes::Code;
+use crate::consortium::enrolment;
 use crate::error::{Failure, Outcome};
+use crate::host::bringup;
 use crate::output::Output;
 use crate::session::{Session, from_sdk};
 use crate::state::{NetworkDir, replace_file};
-use crate::{bringup, chain, people};
 
 const TOPOLOGY: &str = include_str!("../../../topologies/sample.toml");
 const CLERK: &str = "insurer-clerk";
@@ -69,15 +71,16 @@ impl Sample {
 
 async fn furnish(dir: &NetworkDir) -> Outcome<()> {
     let topology =
-        crate::topology::Topology::parse(TOPOLOGY).expect("the sample's topology is valid");
+        crate::base::topology::Topology::parse(TOPOLOGY).expect("the sample's topology is valid");
     bringup::init(dir, &topology, TOPOLOGY, Output::silent())?;
     at_once(dir.root(), &["network up --detach"])?;
     let session = Session::open(dir.root())?;
     let channel = &session.file().channel(None)?.name;
-    people::register_organisations(&session, channel, "HospitalA").await?;
+    enrolment::register_organisations(&session, channel, "HospitalA").await?;
     chain::settle(&session, channel).await?;
-    let users = Vec::from_iter(session.file().users.iter().filter(|user| people::is_person(user)));
-    people::register(&session, channel, &users).await.into_iter().collect::<Outcome<()>>()?;
+    let users =
+        Vec::from_iter(session.file().users.iter().filter(|user| enrolment::is_person(user)));
+    enrolment::register(&session, channel, &users).await.into_iter().collect::<Outcome<()>>()?;
     chain::settle(&session, channel).await?;
     replace_file(&dir.root().join("claims.json"), claims().as_bytes())?;
     STEPS.iter().try_for_each(|commands| at_once(dir.root(), commands))

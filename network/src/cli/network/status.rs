@@ -6,21 +6,22 @@ use clap::Args;
 use futures::future::join_all;
 use serde::Serialize;
 
-use crate::bringup::{self, NodeStatus};
-use crate::certificates::Certificate;
-use crate::chaincodes::Supervised;
+use crate::admin::chaincodes::Supervised;
+use crate::admin::member_status::{self, Seen};
+use crate::base::certificates::Certificate;
+use crate::base::supervisor;
 use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
+use crate::consortium::homes::status as homes;
+use crate::consortium::homes::status::HomeStatus;
+use crate::consortium::services::{self, ServiceStatus};
 use crate::error::{Failure, Outcome};
-use crate::homes::status::{self as homes, HomeStatus};
-use crate::members::{self, Seen};
+use crate::host::bringup::{self, NodeStatus};
+use crate::host::verdict::{Verdict, is_abandoned};
 use crate::output::{Output, table};
-use crate::services::{self, ServiceStatus};
 use crate::session::Session;
-use crate::supervisor;
-use crate::verdict::{Verdict, is_abandoned};
 
 const HASH_SHOWN: usize = 12;
 /// In the place of a channel, for a peer whose organisation is not yet, or no longer, on any.
@@ -56,7 +57,8 @@ impl Status {
             (bringup::status(&session).await, Box::pin(Verdict::of(&session)).await);
         let file = session.file();
         let channels = file.channels.iter().filter(|it| file.is_host() && !is_abandoned(file, it));
-        let seen = channels.map(async |it| (it.name.as_str(), members::seen(&session, it).await));
+        let seen =
+            channels.map(async |it| (it.name.as_str(), member_status::seen(&session, it).await));
         let members = BTreeMap::from_iter(join_all(seen).await);
         let own = status
             .nodes

@@ -8,21 +8,22 @@ use carecord_ca::attributes::PATIENT;
 use clap::Args;
 use serde_json::json;
 
-use crate::backup::unfinished;
-use crate::bringup::{self, moves};
+use crate::admin::configuring;
+use crate::base::connection_profile;
+use crate::base::topology::{Settings, Topology};
 use crate::cli::host;
 use crate::cli::interrupt::wait_for_interrupt_or_hangup;
 use crate::cli::target::Folder;
 use crate::codes::Code;
-use crate::configuring;
+use crate::consortium::homes::{self, declared};
+use crate::consortium::portals::Home;
 use crate::error::{Failure, Outcome};
-use crate::homes::{self, declared};
+use crate::host::backup::unfinished;
+use crate::host::bringup::{self, moves};
+use crate::host::{catch_up, test_network, verdict};
 use crate::output::{Output, table};
-use crate::portals::Home;
 use crate::session::Session;
 use crate::state::{NetworkDir, NetworkFile, remove_if_present};
-use crate::topology::{Settings, Topology};
-use crate::{catch_up, connection_profile, test_network, verdict};
 
 /// The organisation of the demonstration network that has a portal.
 const DEMO_PORTAL: &str = "HospitalA";
@@ -85,7 +86,7 @@ impl Up {
         }
         if dir.has_network() {
             let step = output.step("stop");
-            step.done(&format!("{} nodes", crate::shutdown::stop_with_services(&dir)?));
+            step.done(&format!("{} nodes", crate::consortium::shutdown::stop_with_services(&dir)?));
         }
         match started {
             Some(run) => run.finish(),
@@ -113,7 +114,7 @@ impl Up {
         let brought_up = async {
             bringup::start(&file, patience, output)?;
             let session = Session::open(dir.root())?;
-            crate::readdressing::announce(&session, &moved, patience).await?;
+            crate::consortium::readdressing::announce(&session, &moved, patience).await?;
             let unserved = bringup::ready(&session, patience, output).await?;
             bringup::deploy(&session, &unserved, patience, output).await?;
             Box::pin(declared::create(dir, &unserved, output)).await?;
@@ -342,7 +343,7 @@ fn refuse_second_start(dir: &NetworkDir, file: &NetworkFile) -> Outcome<()> {
 
 /// Starts the synchronisations and the portals; answers the addresses of the portals that serve. The network is up without them.
 fn with_portals(dir: &NetworkDir, output: Output) -> Vec<String> {
-    crate::consortium::sources::start_all(dir, output);
+    crate::consortium::management::sources::start_all(dir, output);
     let started = |home: &Home| match home.start().and_then(|()| home.config()) {
         Ok(config) => Some(config.url()),
         Err(failure) => {

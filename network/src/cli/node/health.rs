@@ -3,10 +3,10 @@
 use clap::Args;
 use serde_json::json;
 
-use crate::bringup;
 use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::host::bringup;
 use crate::output::Output;
 use crate::state::NetworkDir;
 

@@ -5,11 +5,12 @@ use std::time::Duration;
 use clap::Args;
 use serde_json::json;
 
+use crate::base::version;
 use crate::cli::target::Folder;
 use crate::error::Outcome;
+use crate::host::bringup;
 use crate::output::Output;
 use crate::session::Session;
-use crate::{bringup, version};
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Restart {

@@ -11,18 +11,18 @@ use serde_json::json;
 
 use super::propose::Update;
 use super::status::address;
-use crate::bringup;
+use crate::admin::configuring::{self, Change, Changed, Current, consenters};
+use crate::admin::participation;
+use crate::base::process::Process;
+use crate::base::topology::{Node, Organisation, OrganisationRole, Topology};
 use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::codes::Code;
-use crate::configuring::{self, Change, Changed, Current, consenters};
 use crate::error::{Failure, Outcome};
+use crate::host::bringup;
 use crate::output::Output;
-use crate::participation;
-use crate::process::Process;
 use crate::session::Session;
 use crate::state::{ChannelEntry, NetworkDir, NetworkFile, NodeEntry, UserEntry};
-use crate::topology::{Node, Organisation, OrganisationRole, Topology};
 
 const POLL: Duration = Duration::from_millis(50);
 /// What an orderer says of a channel that does not name it, and of one that it is on.
@@ -241,7 +241,7 @@ impl Target {
             patience: self.patience(),
             force: self.force,
         };
-        crate::reconfiguration::change(session, &change, edit).await
+        crate::consortium::reconfiguration::change(session, &change, edit).await
     }
 
     /// The configuration in force, read as the first who signs.

@@ -7,17 +7,20 @@ use carecord_proto::common::ConfigGroup;
 use clap::Args;
 use prost::Message;
 
+use crate::admin::configuring::{self, Current, Proposal, consenters};
+use crate::admin::participation;
+use crate::chain;
 use crate::cli::channel::proposed;
 use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::codes::Code;
-use crate::configuring::{self, Current, Proposal, consenters};
+use crate::consortium::enrolment;
 use crate::error::{Failure, Outcome};
+use crate::host::bringup;
+use crate::host::quorum_recovery;
 use crate::output::Output;
-use crate::quorum_recovery;
 use crate::session::Session;
 use crate::state::NodeEntry;
-use crate::{bringup, chain, participation, people};
 
 const POLL: Duration = Duration::from_millis(50);
 
@@ -67,7 +70,7 @@ impl Recover {
 impl Update<'_> {
     /// The orderer is started at once, without anything of an earlier life, and begins to order when the update is in force.
     pub(super) async fn add(&self, name: &str, output: Output) -> Outcome<()> {
-        people::check_name(name)
+        enrolment::check_name(name)
             .map_err(|it| it.hint("each host adds its own orderer, using a name without @"))?;
         let (session, _) = self.open().await?;
         bringup::host::add_orderer(session.dir(), name)?;

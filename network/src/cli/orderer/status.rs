@@ -6,12 +6,12 @@ use carecord_orderer::{ConsenterView, Consenters};
 use clap::Args;
 use serde_json::{Value, json};
 
+use crate::admin::participation;
 use crate::cli::channel::Reader;
 use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::output::{Output, table};
-use crate::participation;
 use crate::session::Session;
 use crate::state::NodeEntry;
 

@@ -6,12 +6,12 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use serde_json::json;
 
-use crate::chaincodes::{self, Approval, Definition, Package, Source};
+use crate::admin::chaincodes::{self, Approval, Definition, Package, Source};
+use crate::admin::configuring;
 use crate::cli::chaincode::source;
 use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::codes::Code;
-use crate::configuring;
 use crate::error::{Failure, Outcome};
 use crate::output::Output;
 use crate::session::Session;

@@ -4,15 +4,15 @@ use std::path::PathBuf;
 
 use clap::Args;
 
+use crate::admin::configuring::{self, Proposal, organisation};
 use crate::cli::channel::{Reader, proposed};
 use crate::cli::configtx::json;
 use crate::cli::host;
 use crate::codes::Code;
-use crate::configuring::{self, Proposal, organisation};
+use crate::consortium::founding::{self, Card};
+use crate::consortium::homes::Main;
+use crate::consortium::homes::status::has_patients;
 use crate::error::{Failure, Outcome};
-use crate::founding::{self, Card};
-use crate::homes::Main;
-use crate::homes::status::has_patients;
 use crate::output::Output;
 
 #[derive(Debug, Args)]

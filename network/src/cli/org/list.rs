@@ -4,8 +4,8 @@ use carecord_channel::Bundle;
 use clap::Args;
 use serde_json::{Value, json};
 
+use crate::admin::configtx;
 use crate::cli::channel::Reader;
-use crate::configtx;
 use crate::error::{Failure, Missing, Outcome};
 use crate::output::{Output, table};
 use crate::state::NetworkFile;

@@ -8,16 +8,16 @@ use std::time::Duration;
 use clap::Args;
 use serde_json::json;
 
-use crate::bringup;
+use crate::admin::configtx;
+use crate::admin::configuring::organisation;
+use crate::base::topology::{Node, Organisation, OrganisationRole, Topology, User};
 use crate::cli::target::Folder;
 use crate::codes::Code;
-use crate::configtx;
-use crate::configuring::organisation;
+use crate::consortium::enrolment;
 use crate::error::{Failure, Outcome};
+use crate::host::bringup;
 use crate::output::Output;
-use crate::people;
 use crate::state::{NetworkDir, NetworkFile};
-use crate::topology::{Node, Organisation, OrganisationRole, Topology, User};
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct New {
@@ -157,7 +157,7 @@ impl New {
             Failure::new(Code::Argument, format!("{text:?} is not of the form NAME:ROLE"))
                 .hint("write it like --user pharmacist:practitioner")
         })?;
-        people::check_role(role)?;
+        enrolment::check_role(role)?;
         Ok(User {
             name: name.to_owned(),
             organisation: self.name.clone(),

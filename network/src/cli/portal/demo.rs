@@ -4,16 +4,16 @@ use carecord_portal::handover;
 use clap::Args;
 use serde_json::json;
 
+use crate::base::demo_network::files;
 use crate::cli::demo::interrupted;
 use crate::cli::interrupt::wait_for_interrupt_or_hangup;
 use crate::cli::network::demo::{self, command};
 use crate::cli::run_silently;
-use crate::demo::portal::{SIGN_INS, at_localhost, fill};
-use crate::demo_network::files;
+use crate::consortium::portals::Home;
 use crate::error::Outcome;
 use crate::output::Output;
-use crate::portals::Home;
 use crate::state::NetworkDir;
+use crate::tools::demo::portal::{SIGN_INS, at_localhost, fill};
 
 #[derive(Debug, Args)]
 #[group(skip)]

@@ -12,12 +12,12 @@ use serde::Serialize;
 
 use super::found::{Found, Wanted};
 use super::touched::{Touch, shown, touched};
-use crate::bringup::http_get;
-use crate::certificates::Certificate;
-use crate::chaincodes::{self, policy_text, rule_text};
+use crate::admin::chaincodes::{self, policy_text, rule_text};
+use crate::admin::configuring;
+use crate::base::certificates::Certificate;
 use crate::codes::Code;
-use crate::configuring;
 use crate::error::{Failure, Outcome};
+use crate::host::bringup::http_get;
 use crate::output::{Output, table};
 use crate::session::Session;
 use crate::state::NodeEntry;

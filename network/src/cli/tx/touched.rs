@@ -5,7 +5,7 @@ use carecord_proto::kvrwset::{KvMetadataEntry, Version};
 use carecord_proto::rwset::{CollHashedRwSet, NsRwSet, TxRwSet};
 use serde::Serialize;
 
-use crate::chaincodes::key_policy_text;
+use crate::admin::chaincodes::key_policy_text;
 
 /// One thing done with one key, or with a range.
 #[derive(Debug, Serialize)]

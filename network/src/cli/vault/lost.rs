@@ -6,9 +6,9 @@ use serde_json::json;
 use crate::cli::target::Folder;
 use crate::clock::moment;
 use crate::error::Outcome;
+use crate::host::vault_losses::{Finding, Losses, State};
 use crate::output::{Output, table};
 use crate::session::Session;
-use crate::vault_losses::{Finding, Losses, State};
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Lost {

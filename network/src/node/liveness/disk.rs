@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
 use std::time::Duration;
 
-use crate::background::spawn;
+use crate::base::background::spawn;
 use crate::node::run::start_again;
 
 /// The pause between two synced writes.

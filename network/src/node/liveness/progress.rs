@@ -11,9 +11,9 @@ use std::time::Duration;
 use futures::StreamExt;
 
 use super::Liveness;
-use crate::background::directory_of;
-use crate::background::in_thread;
-use crate::members;
+use crate::admin::member_status;
+use crate::base::background::directory_of;
+use crate::base::background::in_thread;
 use crate::session::Session;
 
 const INTERVAL: Duration = Duration::from_secs(30);
@@ -62,8 +62,8 @@ async fn ordered_heights(session: &Session, channels: Vec<String>) -> BTreeMap<S
     let ask = async |channel: String| {
         let entry = session.file().channel(Some(&channel)).ok()?;
         let mut heights = Vec::new();
-        for orderer in members::voting(session, entry).await {
-            heights.extend(members::height(session, orderer, &channel).await);
+        for orderer in member_status::voting(session, entry).await {
+            heights.extend(member_status::height(session, orderer, &channel).await);
         }
         heights.sort_unstable();
         let majority = entry.orderers.len() / 2 + 1;

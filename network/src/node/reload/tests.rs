@@ -5,9 +5,9 @@ use carecord_ca::{Issued, NodeRole, Organisation, Person, Validity};
 use carecord_monitoring::Registry;
 
 use super::*;
+use crate::base::node_config::{LogConfig, TlsConfig};
+use crate::base::tls_pairs;
 use crate::clock::now_unix_s;
-use crate::node_config::{LogConfig, TlsConfig};
-use crate::pairs;
 
 /// What a node was handed.
 #[derive(Default)]
@@ -149,7 +149,7 @@ fn a_foreign_a_nameless_and_an_ended_pair_are_refused_at_the_start_as_later() {
         ("names no host", room.organisation.tls("peer0", &[], days(1)).unwrap()),
         ("has expired", room.tls(expired())),
     ] {
-        pairs::put(&room.member.tls_certificate(), &room.member.tls_key(), &issued).unwrap();
+        tls_pairs::put(&room.member.tls_certificate(), &room.member.tls_key(), &issued).unwrap();
         for refused in [room.config.check(), room.reloading(&handed, &[]).tls()] {
             let said = refused.expect_err(cause).to_string();
             assert!(said.contains(cause), "{said}");
@@ -165,7 +165,7 @@ fn a_neighbours_pair_does_not_take_the_place_of_a_nodes_own() {
     let (room, handed) = (Room::new(), Handed::default());
     let hosts = ["peer01.a.test", "localhost"].map(str::to_owned);
     let neighbours = room.organisation.tls("peer01", &hosts, days(1)).unwrap();
-    pairs::put(&room.member.tls_certificate(), &room.member.tls_key(), &neighbours).unwrap();
+    tls_pairs::put(&room.member.tls_certificate(), &room.member.tls_key(), &neighbours).unwrap();
     let said = room.reloading(&handed, &[]).tls().unwrap_err().to_string();
     assert!(said.contains("is for peer01.a.test, localhost, not for peer0"), "{said}");
 }
@@ -229,7 +229,7 @@ fn a_pipe_in_the_place_of_a_file_is_refused_at_once() {
         let (tls, identity) = told
             .recv_timeout(Duration::from_secs(20))
             .unwrap_or_else(|_| panic!("{} is waited for", path.display()));
-        let is_next = path.ends_with(pairs::NEXT_CERTIFICATE);
+        let is_next = path.ends_with(tls_pairs::NEXT_CERTIFICATE);
         assert!(is_next || !(tls && identity), "{}", path.display());
         std::fs::remove_file(&path).unwrap();
         if kept {
@@ -291,12 +291,13 @@ fn a_certificate_of_a_node_that_knows_no_roots_must_only_be_alive() {
     let early =
         room.tls(Validity { not_before: now_unix_s() + 100, not_after: now_unix_s() + 200 });
     for (what, issued) in [("expired", &late), ("not valid yet", &early)] {
-        pairs::put(&room.member.tls_certificate(), &room.member.tls_key(), issued).unwrap();
+        tls_pairs::put(&room.member.tls_certificate(), &room.member.tls_key(), issued).unwrap();
         let failure = room.reloading(&handed, &[]).tls().expect_err(what).to_string();
         assert!(failure.contains(what), "{failure}");
         assert_eq!(*handed.tls.lock().unwrap(), before);
     }
-    pairs::put(&room.member.tls_certificate(), &room.member.tls_key(), &room.tls(days(2))).unwrap();
+    tls_pairs::put(&room.member.tls_certificate(), &room.member.tls_key(), &room.tls(days(2)))
+        .unwrap();
     room.reloading(&handed, &[]).tls().unwrap();
     assert_ne!(*handed.tls.lock().unwrap(), before);
 }

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 
+use crate::base::topology::{BENCH, DEMO, Problem, Topology};
 use crate::mutate::Shape::{Flat, Json};
-use crate::topology::{BENCH, DEMO, Problem, Topology};
 use crate::world::texts;
 use crate::{Target, Way};
 

@@ -29,7 +29,7 @@ const FILES: [File; 3] = [
                        Restart the node after a change.",
         root: "NodeConfig",
         sources: &[
-            "network/src/node/config.rs",
+            "network/src/base/node_config.rs",
             "msp/ca/src/service/config.rs",
             "msp/ca/src/secret.rs",
             "peer/src/chaincode/builders/config.rs",
@@ -49,7 +49,7 @@ const FILES: [File; 3] = [
         introduction: "Describes a whole network on one machine, for `carecord network up --topology FILE`. \
                        `network/topologies/demo.toml` is an example.",
         root: "Topology",
-        sources: &["network/src/topology/raw.rs"],
+        sources: &["network/src/base/topology/raw.rs"],
     },
 ];
 

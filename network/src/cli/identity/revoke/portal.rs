@@ -6,14 +6,15 @@ use std::path::Path;
 use bytes::Bytes;
 use serde_json::json;
 
+use crate::admin::configuring;
 use crate::clock::now_unix_s;
+use crate::consortium::portals::PortalAccount;
+use crate::consortium::renewal;
+use crate::consortium::renewal::{InForce, put_in_force};
 use crate::error::Outcome;
 use crate::output::{Output, table};
-use crate::portals::PortalAccount;
-use crate::renewal::{InForce, put_in_force};
 use crate::session::Session;
 use crate::state::replace_file;
-use crate::{configuring, renewal};
 
 /// Closes the account, then lists its certificates in every channel of its organisation. It can be repeated.
 ///

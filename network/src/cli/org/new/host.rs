@@ -7,15 +7,15 @@ use clap::Args;
 use serde_json::json;
 
 use super::New;
-use crate::bringup::host::{self, FIRST_PORT, PORTS, Place, Plan};
+use crate::base::topology::User;
 use crate::codes::Code;
+use crate::consortium::enrolment;
+use crate::consortium::founding::{Card, check_host};
 use crate::error::{Failure, Outcome};
-use crate::founding::{Card, check_host};
+use crate::host::bringup::host::{self, FIRST_PORT, PORTS, Place, Plan};
 use crate::output::Output;
-use crate::people;
 use crate::session::Session;
 use crate::state::{NetworkDir, NetworkFile, read_text, replace_file};
-use crate::topology::User;
 
 const LABEL_MAX: usize = 63;
 /// Leaves room for a node's name.
@@ -101,8 +101,8 @@ impl New {
         carecord_channel::config::names::check_key(&organisation.msp_id)
             .map_err(|error| Failure::new(Code::Argument, error).at("--msp-id"))?;
         refuse_unfit_domain(&organisation.domain)?;
-        if users.iter().all(|user| user.role.as_deref() != Some(people::REGISTRAR)) {
-            users.insert(0, self.user(&format!("registrar:{}", people::REGISTRAR))?);
+        if users.iter().all(|user| user.role.as_deref() != Some(enrolment::REGISTRAR)) {
+            users.insert(0, self.user(&format!("registrar:{}", enrolment::REGISTRAR))?);
         }
         refuse_unfit(&users, kind)?;
         let peer = match &self.peers[..] {
@@ -142,8 +142,8 @@ fn refuse_unfit_domain(domain: &str) -> Outcome<()> {
 /// What the ledger would refuse at the end of joining is refused now.
 fn refuse_unfit(users: &[User], kind: OrgKind) -> Outcome<()> {
     for (at, user) in users.iter().enumerate() {
-        people::check_name(&user.name)?;
-        people::check_fit(user.role.as_deref().unwrap_or_default(), kind)?;
+        enrolment::check_name(&user.name)?;
+        enrolment::check_fit(user.role.as_deref().unwrap_or_default(), kind)?;
         if user.name == "Admin" || users[..at].iter().any(|other| other.name == user.name) {
             return Err(Failure::new(
                 Code::Argument,

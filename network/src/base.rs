@@ -1,0 +1,23 @@
+//! What all parts share: a network directory's files, certificates and processes.
+
+pub(crate) mod background;
+pub(crate) mod ca_registrar;
+pub mod certificates;
+pub(crate) mod connection_profile;
+pub(crate) mod demo_network;
+pub(crate) mod detached;
+pub(crate) mod documents;
+pub mod fingerprint_words;
+pub(crate) mod hsm;
+pub(crate) mod log_file;
+pub(crate) mod metrics_token;
+pub mod node_config;
+pub(crate) mod node_data;
+pub(crate) mod ownership;
+pub(crate) mod phrase_encryption;
+pub(crate) mod plural;
+pub mod process;
+pub(crate) mod supervisor;
+pub mod tls_pairs;
+pub mod topology;
+pub mod version;

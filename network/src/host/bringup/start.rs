@@ -1,0 +1,140 @@
+//! `up`: one process per node, each waited for until it is healthy.
+
+use std::time::{Duration, Instant};
+
+use carecord_ca::service::PASSPHRASE_VARIABLE;
+use carecord_monitoring::otlp;
+
+use super::{health, lost_chain, moves};
+use crate::admin::ca_client::ca_of;
+use crate::base::background::directory_of;
+use crate::base::detached::{self, Started};
+use crate::base::node_config::NodeConfig;
+use crate::base::process::Process;
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::output::Output;
+use crate::state::{NetworkFile, NodeEntry};
+
+const POLL: Duration = Duration::from_millis(20);
+/// How long a failing node gets to exit.
+const EXIT_PATIENCE: Duration = Duration::from_secs(6);
+
+/// The nodes that do not run.
+pub fn waiting(file: &NetworkFile) -> Vec<&NodeEntry> {
+    file.nodes.iter().filter(|node| Process::of_file(&node.pid_file).is_none()).collect()
+}
+
+/// Starts every node that is not running and waits until all are healthy; returns how many were started.
+///
+/// A node that does not come up keeps no other from it: those run on, and the failure names it.
+pub fn start(file: &NetworkFile, patience: Duration, output: Output) -> Outcome<usize> {
+    await_exits(file);
+    let waiting = waiting(file);
+    // Before anything runs, since the remedy gives the nodes other addresses.
+    waiting.iter().try_for_each(|node| moves::check_free(file, node))?;
+    lost_chain::restore(file, &waiting, output)?;
+    let step = output.step("nodes");
+    let started = Vec::from_iter(waiting.iter().map(|node| spawn(node)));
+    let (deadline, mut failed) = (Instant::now() + patience, Vec::new());
+    for (node, started) in waiting.iter().zip(started) {
+        step.progress(&format!("waiting for {}", node.name));
+        if let Err(failure) = started.and_then(|started| wait_healthy(node, started, deadline)) {
+            failed.push((node.name.as_str(), failure));
+        }
+    }
+    if let Some((_, first)) = failed.first() {
+        let names = Vec::from_iter(failed.iter().map(|(name, _)| *name)).join(", ");
+        step.end(false, &format!("{names} did not come up"));
+        failed[1..].iter().for_each(|(name, failure)| output.note(&format!("{name}: {failure}")));
+        return Err(first.clone());
+    }
+    let orderers = file.nodes_of("orderer").count();
+    let peers = file.nodes_of("peer").count();
+    let cas = match file.nodes_of("ca").count() {
+        0 => String::new(),
+        cas => format!(", {cas} CAs"),
+    };
+    step.done(&format!("{orderers} orderers, {peers} peers{cas} are healthy"));
+    Ok(waiting.len())
+}
+
+/// A node whose disk has failed still runs while it shuts down. It would be taken for started, and then stay down.
+fn await_exits(file: &NetworkFile) {
+    let is_failing = |node: &NodeEntry| {
+        let is_expected =
+            |reason: &str| health::degraded(reason).is_some() || reason.contains("catching up");
+        Process::of_file(&node.pid_file).is_some()
+            && health::healthy(node).is_err_and(|it| !is_expected(&it))
+    };
+    let deadline = Instant::now() + EXIT_PATIENCE;
+    while file.nodes.iter().any(is_failing) && Instant::now() < deadline {
+        std::thread::sleep(POLL);
+    }
+}
+
+/// The same for one node.
+pub fn start_node(
+    file: &NetworkFile,
+    node: &NodeEntry,
+    patience: Duration,
+    output: Output,
+) -> Outcome<()> {
+    start(&NetworkFile { nodes: vec![node.clone()], ..file.clone() }, patience, output).map(drop)
+}
+
+/// What would make the node fail at once, or keep the folder's clients from accepting it.
+pub(super) fn check(node: &NodeEntry) -> Outcome<()> {
+    let config = NodeConfig::load(&node.config_file)?;
+    config.check()?;
+    let (name, hosts) = (&node.tls_server_name, config.own_hosts().unwrap_or_default());
+    if hosts.is_empty()
+        || hosts.iter().any(|host| host.eq_ignore_ascii_case(name) || host.starts_with('*'))
+    {
+        return Ok(());
+    }
+    Err(Failure::new(
+        Code::Certificate,
+        format!("the certificate is for {}, not for {name}", hosts.join(", ")),
+    )
+    .at(config.tls.certificate.display())
+    .hint("restore the node's own certificate and key"))
+}
+
+/// Only such a node gets the passphrase of the CA keys. Without a CA node, each node signs its own renewals with them.
+fn signs_with_ca_keys(node: &NodeEntry) -> bool {
+    let file = directory_of(&node.config_file).and_then(|dir| dir.read().ok());
+    node.role == super::cas::ROLE || file.is_some_and(|it| ca_of(&it, &node.organisation).is_err())
+}
+
+fn spawn(node: &NodeEntry) -> Outcome<Started> {
+    check(node)?;
+    let mut command = detached::command(["node", "run", &node.role, "--config"])?;
+    command.arg(&node.config_file);
+    command.args(otlp::address().into_iter().flat_map(|address| ["--otlp", address]));
+    if !signs_with_ca_keys(node) {
+        command.env_remove(PASSPHRASE_VARIABLE);
+    }
+    Started::spawn(&node.name, command, &node.log_file, &node.pid_file)
+}
+
+fn wait_healthy(node: &NodeEntry, mut started: Started, deadline: Instant) -> Outcome<()> {
+    loop {
+        // Before it is ready, the answer at its address may be that of another network's node.
+        let is_own_answer = started.is_ready()?;
+        let reason = match health::healthy(node) {
+            Ok(()) if is_own_answer => return Ok(()),
+            Ok(()) => "it is still starting".to_owned(),
+            Err(reason) => reason,
+        };
+        if let Some(failure) = health::degraded(&reason).filter(|_| is_own_answer) {
+            return Err(failure.at(&node.name));
+        }
+        if Instant::now() >= deadline {
+            return Err(Failure::new(Code::NodeSlow, format!("not healthy in time: {reason}"))
+                .at(&node.name)
+                .hint(format!("its log is {}", node.log_file.display())));
+        }
+        std::thread::sleep(POLL);
+    }
+}
