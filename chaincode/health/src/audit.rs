@@ -7,20 +7,20 @@
 
 pub(crate) mod keys;
 mod log;
-mod mandate;
+pub(crate) mod mandate;
 mod steps;
 mod writing;
 
-use carecord_chaincode::{Context, Contract, ContractError, Function, Schema, codes, json_object};
+use carecord_chaincode::{Context, ContractError, Schema, codes, json_object};
 use serde_json::{Value, json};
 
 use crate::{
-    error::{ABSENT, FOREIGN, LIMIT, ORG, PERSON, STATE, TAKEN},
+    error::ABSENT,
     ids::{Id, MspId},
     keys::is_office,
     office::Ground,
     page::Page,
-    person, two_parties,
+    person,
     vocabulary::{Decision, Purpose},
 };
 
@@ -32,9 +32,6 @@ pub(crate) use writing::{
     of_step, permitted, record, record_ending, record_move, record_review, record_withdrawal, step,
     write,
 };
-
-/// Who acts on what is not their own.
-const ACTORS: &[&str] = &["practitioner", "insurer", "researcher", "auditor", "regulator"];
 
 /// What was done.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -227,119 +224,6 @@ impl Entry {
     }
 }
 
-/// The contract's declaration.
-pub(crate) fn contract() -> Contract {
-    mandates(trails(Contract::new("audit", "the audit log: who did what to whose records")))
-}
-
-fn trails(contract: Contract) -> Contract {
-    contract
-        .function(
-            Function::evaluate(
-                "ListMine",
-                "lists the calling patient's audit log, oldest first by the signers' timestamps",
-                &["after", "limit"],
-                list_mine,
-            )
-            .roles(&["patient"])
-            .errors(&[PERSON, codes::VALUE]),
-        )
-        .function(
-            Function::evaluate(
-                "ListMineLatest",
-                "lists the calling patient's audit log, newest first",
-                &["after", "limit"],
-                list_mine_latest,
-            )
-            .roles(&["patient"])
-            .errors(&[PERSON, LIMIT, codes::VALUE]),
-        )
-        .function(
-            Function::evaluate(
-                "ListMyActs",
-                "lists the caller's actions on other people's records and grants",
-                &["after", "limit"],
-                list_my_acts,
-            )
-            .roles(ACTORS)
-            .errors(&[PERSON, codes::VALUE]),
-        )
-        .function(
-            Function::evaluate(
-                "ListForAuditor",
-                "lists the audit log that a mandate authorises the calling auditor to read",
-                &["mandateId", "after", "limit"],
-                list_for_auditor,
-            )
-            .roles(&["auditor"])
-            .errors(&[PERSON, FOREIGN, ABSENT, codes::VALUE]),
-        )
-        .function(
-            Function::evaluate(
-                "Get",
-                "returns one entry to its patient or its actor",
-                &["transactionId", "objectId"],
-                get,
-            )
-            .roles(&["patient", "practitioner", "insurer", "researcher", "auditor", "regulator"])
-            .errors(&[PERSON, ABSENT]),
-        )
-}
-
-fn mandates(contract: Contract) -> Contract {
-    contract
-        .function(
-            Function::submit(
-                "Mandate",
-                "authorises an auditor to read the calling patient's audit log, or proposes this for an organisation's log",
-                &["mandate"],
-                mandate::give,
-            )
-            .roles(&["patient", "regulator"])
-            .errors(&[PERSON, ABSENT, STATE, TAKEN, codes::VALUE]),
-        )
-        .function(
-            Function::submit(
-                "ApproveMandate",
-                "approves an audit authorisation that a regulator of another organisation proposed",
-                &["mandateId"],
-                mandate::approve,
-            )
-            .roles(&["hospital-admin"])
-            .errors(&[ORG, FOREIGN, ABSENT, STATE]),
-        )
-        .function(
-            Function::submit(
-                "NameRegulator",
-                "casts (permit) or withdraws (deny) the caller's vote for an organisation as a regulator of the consortium, which takes a majority of the members",
-                &["org", "decision"],
-                two_parties::name_regulator,
-            )
-            .roles(&["hospital-admin"])
-            .errors(&[ORG, ABSENT]),
-        )
-        .function(
-            Function::submit(
-                "EndMandate",
-                "revokes an audit authorisation that the caller gave",
-                &["mandateId"],
-                mandate::end,
-            )
-            .roles(&["patient", "regulator"])
-            .errors(&[PERSON, ABSENT, STATE]),
-        )
-        .function(
-            Function::evaluate(
-                "ListMandates",
-                "lists the calling auditor's authorisations, including ended ones",
-                &["after", "limit"],
-                mandate::list,
-            )
-            .roles(&["auditor"])
-            .errors(&[PERSON, codes::VALUE]),
-        )
-}
-
 /// Whether an [`Entry`] lies under this state key: for those who count what a block tells.
 pub fn is_entry(key: &str) -> bool {
     keys::is_audit(key)
@@ -350,7 +234,7 @@ pub fn bookmark_at(time: i64) -> String {
     keys::second(time)
 }
 
-fn list_mine(
+pub(crate) fn list_mine(
     context: &mut Context<'_>,
     after: String,
     limit: u32,
@@ -359,7 +243,7 @@ fn list_mine(
     log::of_patient(context, &patient.id, &after, limit, Order::OldestFirst)
 }
 
-fn list_mine_latest(
+pub(crate) fn list_mine_latest(
     context: &mut Context<'_>,
     after: String,
     limit: u32,
@@ -368,7 +252,7 @@ fn list_mine_latest(
     log::of_patient(context, &patient.id, &after, limit, Order::NewestFirst)
 }
 
-fn list_my_acts(
+pub(crate) fn list_my_acts(
     context: &mut Context<'_>,
     after: String,
     limit: u32,
@@ -379,7 +263,7 @@ fn list_my_acts(
     Ok(page)
 }
 
-fn list_for_auditor(
+pub(crate) fn list_for_auditor(
     context: &mut Context<'_>,
     mandate: Id,
     after: String,
@@ -398,7 +282,7 @@ fn list_for_auditor(
     }
 }
 
-fn get(context: &mut Context<'_>, tx: TxId, object: Id) -> Result<Entry, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, tx: TxId, object: Id) -> Result<Entry, ContractError> {
     let caller = person::caller(context)?;
     let absent = || ABSENT.because("no such entry, or none that the caller may see");
     let entry: Entry = context.get(&keys::audit(&tx.0, &object))?.ok_or_else(absent)?;

@@ -24,6 +24,8 @@ pub mod closure;
 mod committed;
 mod common_events;
 pub mod consent;
+#[doc(hidden)]
+pub mod declarations;
 pub mod error;
 pub mod events;
 mod filtered;
@@ -65,28 +67,8 @@ pub use vocabulary::NAME;
 
 /// The chaincode, ready to be run by a peer.
 pub fn chaincode() -> Contracts {
-    let contracts = vec![
-        identity::contract(),
-        records::contract(),
-        consent::contract(),
-        audit::contract(),
-        token::contract(),
-        channels::contract(),
-        claims::contract(),
-        research::contract(),
-        appointments::contract(),
-        telemetry::contract(),
-        storage::contract(),
-        governance::contract(),
-        passport::contract(),
-        links::contract(),
-        questions::contract(),
-        homes::contract(),
-        moves::contract(),
-        records::office::contract(),
-    ];
-    Contracts::new(NAME, env!("CARGO_PKG_VERSION"), contracts)
+    Contracts::new(NAME, env!("CARGO_PKG_VERSION"), declarations::contracts())
         .glossary(glossary::glossary)
-        .annotate(homes::route::annotate)
+        .annotate(routing::targets::annotate)
         .intercept(routing::route)
 }

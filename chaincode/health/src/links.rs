@@ -8,12 +8,12 @@
 //! | `link` id | [`Link`] |
 //! | `sharing` patient, id | a mark, until the patient makes another link after its end |
 
-use carecord_chaincode::{Context, Contract, ContractError, Function, codes, json_object};
+use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use crate::{
     audit::{self, Act, Entry},
     closure,
-    error::{ABSENT, LIMIT, ORG, PERSON, STATE, TAKEN},
+    error::{ABSENT, LIMIT, STATE, TAKEN},
     ids::{Id, MspId},
     model::{Org, Record, RecordStatus},
     page, person, policy, state_keys,
@@ -84,53 +84,8 @@ json_object! {
     }
 }
 
-/// The contract's declaration.
-pub(crate) fn contract() -> Contract {
-    Contract::new("links", "records that are shared through a SMART Health Link")
-        .function(
-            Function::submit("Share", "creates a link to some of the caller's records", &["link"], share)
-                .roles(&["patient"])
-                .errors(&[PERSON, ABSENT, TAKEN, STATE, LIMIT, codes::VALUE]),
-        )
-        .function(
-            Function::submit(
-                "Open",
-                "counts an opening or a wrong passcode at the caller's portal, and returns what remains",
-                &["linkId", "decision"],
-                open,
-            )
-            .roles(&["hospital-admin"])
-            .errors(&[ORG, ABSENT, STATE]),
-        )
-        .function(
-            Function::submit("Revoke", "revokes one of the caller's links", &["linkId"], revoke)
-                .roles(&["patient"])
-                .errors(&[PERSON, ABSENT, STATE]),
-        )
-        .function(
-            Function::evaluate("Get", "returns a link of the caller or of their portal", &["linkId"], get)
-                .roles(&["patient", "hospital-admin"])
-                .errors(&[PERSON, ORG, ABSENT]),
-        )
-        .function(
-            Function::evaluate(
-                "Serves",
-                "returns whether the files of a counted opening may still be served",
-                &["linkId"],
-                serves,
-            )
-            .roles(&["hospital-admin"])
-            .errors(&[ORG, ABSENT]),
-        )
-        .function(
-            Function::evaluate("Mine", "returns the caller's links, including recently ended ones", &[], mine)
-                .roles(&["patient"])
-                .errors(&[PERSON]),
-        )
-}
-
 /// `Share(link)`.
-fn share(context: &mut Context<'_>, new: NewLink) -> Result<Link, ContractError> {
+pub(crate) fn share(context: &mut Context<'_>, new: NewLink) -> Result<Link, ContractError> {
     let patient = person::caller(context)?;
     check(&new, context.now())?;
     let NewLink { id, portal, records, until, openings } = new;
@@ -164,7 +119,11 @@ fn share(context: &mut Context<'_>, new: NewLink) -> Result<Link, ContractError>
 }
 
 /// `Open(linkId, decision)`. What is asked of a link that does not open leaves no trace: anybody could fill the trail so.
-fn open(context: &mut Context<'_>, id: Id, decision: Decision) -> Result<Link, ContractError> {
+pub(crate) fn open(
+    context: &mut Context<'_>,
+    id: Id,
+    decision: Decision,
+) -> Result<Link, ContractError> {
     let mut link = get(context, id)?;
     if link.status != LinkStatus::Open {
         return Err(STATE.because("the link does not open"));
@@ -195,7 +154,7 @@ fn open(context: &mut Context<'_>, id: Id, decision: Decision) -> Result<Link, C
 }
 
 /// `Revoke(linkId)`.
-fn revoke(context: &mut Context<'_>, id: Id) -> Result<Link, ContractError> {
+pub(crate) fn revoke(context: &mut Context<'_>, id: Id) -> Result<Link, ContractError> {
     let (patient, link) = (person::caller(context)?, get(context, id)?);
     if link.status == LinkStatus::Ended {
         return Err(STATE.because("the link has ended already"));
@@ -207,13 +166,13 @@ fn revoke(context: &mut Context<'_>, id: Id) -> Result<Link, ContractError> {
 }
 
 /// `Get(linkId)`.
-fn get(context: &mut Context<'_>, id: Id) -> Result<Link, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, id: Id) -> Result<Link, ContractError> {
     let link = stored(context, &id)?;
     as_it_stands(context, link)
 }
 
 /// `Serves(linkId)`: whether the link would open if it had an opening left.
-fn serves(context: &mut Context<'_>, id: Id) -> Result<bool, ContractError> {
+pub(crate) fn serves(context: &mut Context<'_>, id: Id) -> Result<bool, ContractError> {
     let link = Link { openings: 1, ..stored(context, &id)? };
     Ok(as_it_stands(context, link)?.status == LinkStatus::Open)
 }
@@ -232,7 +191,7 @@ fn stored(context: &mut Context<'_>, id: &Id) -> Result<Link, ContractError> {
 }
 
 /// `Mine()`.
-fn mine(context: &mut Context<'_>) -> Result<Vec<Link>, ContractError> {
+pub(crate) fn mine(context: &mut Context<'_>) -> Result<Vec<Link>, ContractError> {
     let patient = person::caller(context)?;
     let ids = page::whole(context, "sharing", &[patient.id.as_str()])?;
     ids.into_iter().flatten().filter_map(Id::new).map(|id| get(context, id)).collect()

@@ -8,7 +8,7 @@
 //! | `office` msp | [`Office`], on the main channel |
 //! | `officerequest` patient, msp, id | [`OfficeRequest`] |
 
-mod model;
+pub(crate) mod model;
 
 use carecord_chaincode::{Context, ContractError};
 

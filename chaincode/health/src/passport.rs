@@ -7,13 +7,13 @@
 //! | `issuer` key hash | [`Issuer`] |
 //! | `revoked` key hash, passport | a mark |
 
-mod validity;
+pub(crate) mod validity;
 
 use base64::{Engine, engine::general_purpose::STANDARD};
-use carecord_chaincode::{Context, Contract, ContractError, Function, codes, json_object};
+use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use crate::{
-    error::{ABSENT, FOREIGN, LIMIT, ORG, PERSON, STATE, TAKEN},
+    error::{ABSENT, FOREIGN, LIMIT, STATE, TAKEN},
     ids::{Id, KeyHash, MspId, word},
     page::{self, Page},
     person, policy,
@@ -78,72 +78,12 @@ impl Issuer {
     }
 }
 
-/// The contract's declaration.
-pub(crate) fn contract() -> Contract {
-    Contract::new("passport", "issuers and revocations of verifiable health credentials")
-        .function(
-            Function::submit(
-                "NameIssuer",
-                "authorises a practitioner of the caller's hospital to issue health credentials",
-                &["subjectId", "address"],
-                name,
-            )
-            .roles(&["hospital-admin"])
-            .errors(&[ORG, FOREIGN, ABSENT, TAKEN, STATE]),
-        )
-        .function(
-            Function::submit(
-                "EndIssuer",
-                "retires an issuer of the caller's hospital, or invalidates everything that they signed",
-                &["keyHash", "standing"],
-                end,
-            )
-            .roles(&["hospital-admin"])
-            .errors(&[ORG, FOREIGN, ABSENT, STATE, codes::VALUE]),
-        )
-        .function(
-            Function::submit(
-                "Revoke",
-                "revokes a health credential, as its issuer or an administrator of their hospital",
-                &["keyHash", "passportId"],
-                revoke,
-            )
-            .roles(&["practitioner", "hospital-admin"])
-            .errors(&[PERSON, ORG, FOREIGN, ABSENT, TAKEN, LIMIT]),
-        )
-        .function(
-            Function::evaluate("Issuers", "lists all issuers", &["after", "limit"], issuers)
-                .errors(&[codes::VALUE]),
-        )
-        .function(Function::evaluate(
-            "Revoked",
-            "returns an issuer's revoked health credentials",
-            &["keyHash"],
-            revoked,
-        ))
-        .function(
-            Function::evaluate(
-                "Suspended",
-                "returns those of these active issuers who are suspended or whose key was replaced",
-                &["keyHashes"],
-                suspended,
-            )
-            .errors(&[codes::VALUE]),
-        )
-        .function(
-            Function::evaluate(
-                "Lapsed",
-                "returns those of these record versions that were replaced, retracted or erased",
-                &["versions"],
-                validity::lapsed,
-            )
-            .roles(&["hospital-admin"])
-            .errors(&[ORG, codes::VALUE]),
-        )
-}
-
 /// `NameIssuer(subjectId, address)`; again after they retired, at the address that their passports name.
-fn name(context: &mut Context<'_>, id: Id, address: Address) -> Result<Issuer, ContractError> {
+pub(crate) fn name(
+    context: &mut Context<'_>,
+    id: Id,
+    address: Address,
+) -> Result<Issuer, ContractError> {
     let org = person::admin_org_of(context, OrgKind::Hospital)?.msp;
     let subject =
         person::find(context, &id)?.filter(|it| it.role == Role::Practitioner && it.active);
@@ -168,7 +108,7 @@ fn name(context: &mut Context<'_>, id: Id, address: Address) -> Result<Issuer, C
 }
 
 /// `EndIssuer(keyHash, standing)`.
-fn end(
+pub(crate) fn end(
     context: &mut Context<'_>,
     key: KeyHash,
     standing: Standing,
@@ -185,7 +125,11 @@ fn end(
 }
 
 /// `Revoke(keyHash, passportId)`. Nothing says whose passport it is.
-fn revoke(context: &mut Context<'_>, key: KeyHash, passport: Id) -> Result<Issuer, ContractError> {
+pub(crate) fn revoke(
+    context: &mut Context<'_>,
+    key: KeyHash,
+    passport: Id,
+) -> Result<Issuer, ContractError> {
     let issuer = callers(context, &key)?;
     let mark = build("revoked", &[key.as_str(), passport.as_str()]);
     if context.bytes(&mark)?.is_some() {
@@ -200,7 +144,7 @@ fn revoke(context: &mut Context<'_>, key: KeyHash, passport: Id) -> Result<Issue
 }
 
 /// `Issuers(after, limit)`.
-fn issuers(
+pub(crate) fn issuers(
     context: &mut Context<'_>,
     after: String,
     limit: u32,
@@ -214,13 +158,16 @@ fn issuers(
 }
 
 /// `Revoked(keyHash)`.
-fn revoked(context: &mut Context<'_>, key: KeyHash) -> Result<Vec<Id>, ContractError> {
+pub(crate) fn revoked(context: &mut Context<'_>, key: KeyHash) -> Result<Vec<Id>, ContractError> {
     let marks = page::whole(context, "revoked", &[key.as_str()])?;
     Ok(marks.into_iter().flatten().filter_map(Id::new).collect())
 }
 
 /// `Suspended(keyHashes)`. A retired issuer is never among them: their hospital has decided that their passports stay valid.
-fn suspended(context: &mut Context<'_>, keys: Vec<KeyHash>) -> Result<Vec<KeyHash>, ContractError> {
+pub(crate) fn suspended(
+    context: &mut Context<'_>,
+    keys: Vec<KeyHash>,
+) -> Result<Vec<KeyHash>, ContractError> {
     validity::check_count(keys.len(), "/keyHashes")?;
     let mut suspended = Vec::new();
     for key in keys {

@@ -1,5 +1,7 @@
 //! Runs before every function: refuses what this channel cannot answer completely, and gives a home channel its view of the state.
 
+pub(crate) mod targets;
+
 use bytes::Bytes;
 use carecord_chaincode::{Context, ContractError, Dispatch, codes::CHANNEL};
 

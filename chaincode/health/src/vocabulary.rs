@@ -16,7 +16,7 @@ macro_rules! vocabulary {
             pub const ALL: &[Self] = &[$(Self::$variant),*];
 
             /// The word as it is written.
-            pub fn as_str(self) -> &'static str {
+            pub const fn as_str(self) -> &'static str {
                 match self { $(Self::$variant => $text),* }
             }
 

@@ -8,21 +8,11 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::sync::atomic::{AtomicBool, AtomicUsize};
 use std::time::Duration;
 
+use carecord_health::declarations::{Audit, audit_rule};
 use serde::Serialize;
 
 use crate::Error;
 
-/// Transactions that only add an entry to the audit log.
-const ACCESSES: [&str; 8] = [
-    "office:Open",
-    "records:OpenToPass",
-    "records:OpenMineToPass",
-    "records:Open",
-    "records:OpenAndGet",
-    "records:OpenMine",
-    "records:OpenMany",
-    "records:Browse",
-];
 /// How often an idempotent step is tried while its failure is transient, and the pause between two tries.
 const STEP_TRIES: u32 = 8;
 const STEP_PAUSE: Duration = Duration::from_millis(100);
@@ -102,7 +92,8 @@ pub(crate) async fn persist<T, F: Future<Output = Result<T, Error>>>(
 
 /// Whether a transaction of this function changes anything but the audit log.
 pub(crate) fn is_change(chaincode: &str, function: &[u8]) -> bool {
-    chaincode != carecord_health::NAME || !ACCESSES.iter().any(|it| it.as_bytes() == function)
+    let rule = str::from_utf8(function).ok().and_then(audit_rule);
+    chaincode != carecord_health::NAME || rule != Some(Audit::Access)
 }
 
 /// The writes of one operation.

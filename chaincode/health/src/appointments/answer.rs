@@ -19,7 +19,7 @@ use crate::{
 pub const ANSWER_SECONDS: i64 = 24 * 3600;
 
 /// `Accept(matchId)`: the practitioner is willing.
-pub(super) fn accept(context: &mut Context<'_>, id: Id) -> Result<Match, ContractError> {
+pub(crate) fn accept(context: &mut Context<'_>, id: Id) -> Result<Match, ContractError> {
     let (mut found, party) = outcome::of_caller(context, &id)?;
     if party != Party::Practitioner {
         return Err(error::ABSENT.because("no such match of the caller as practitioner"));
@@ -34,7 +34,7 @@ pub(super) fn accept(context: &mut Context<'_>, id: Id) -> Result<Match, Contrac
 }
 
 /// `Decline(matchId)`: one of the two does not want it.
-pub(super) fn decline(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn decline(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let (found, party) = outcome::of_caller(context, &id)?;
     let fault = match party {
         Party::Practitioner => {
@@ -54,7 +54,7 @@ pub(super) fn decline(context: &mut Context<'_>, id: Id) -> Result<(), ContractE
 /// `Release(matchId)`: the practitioner gives back what they had accepted, at the cost of their free choice.
 ///
 /// No cost if the patient let the time for confirming pass.
-pub(super) fn release(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn release(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let (found, party) = outcome::of_caller(context, &id)?;
     if party != Party::Practitioner {
         return Err(error::ABSENT.because("no such match of the caller as practitioner"));
@@ -99,6 +99,6 @@ pub(super) fn set(
 }
 
 /// `GetMatch(matchId)`: to its two sides.
-pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Match, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, id: Id) -> Result<Match, ContractError> {
     Ok(outcome::of_caller(context, &id)?.0)
 }

@@ -45,7 +45,7 @@ json_object! {
 }
 
 /// `RunMatching(batchId)`: solves a batch of up to [`SOLVE_MAX`] on a side.
-pub(super) fn run(context: &mut Context<'_>, id: Id) -> Result<BatchResult, ContractError> {
+pub(crate) fn run(context: &mut Context<'_>, id: Id) -> Result<BatchResult, ContractError> {
     let head = runnable(context, &id)?;
     if head.requests.max(head.slots) as usize > SOLVE_MAX {
         let reason =
@@ -62,7 +62,7 @@ pub(super) fn run(context: &mut Context<'_>, id: Id) -> Result<BatchResult, Cont
 const _: () = assert!(SIDE_MAX * 28 + 2 <= ARGUMENT_BYTES_MAX);
 
 /// `SubmitMatching(batchId, slots, prices)`: takes a matching that its prices prove.
-pub(super) fn submit(
+pub(crate) fn submit(
     context: &mut Context<'_>,
     id: Id,
     slots: Vec<Option<u32>>,
@@ -77,7 +77,7 @@ pub(super) fn submit(
 }
 
 /// `VerifyMatching(batchId)`: checks the proof of a batch that was run against what was frozen.
-pub(super) fn verify_stored(context: &mut Context<'_>, id: Id) -> Result<Proven, ContractError> {
+pub(crate) fn verify_stored(context: &mut Context<'_>, id: Id) -> Result<Proven, ContractError> {
     let head = freeze::head(context, &id)?;
     let result = stored_result(context, &id)?;
     let batch = freeze::read(context, &head)?;
@@ -89,12 +89,12 @@ pub(super) fn verify_stored(context: &mut Context<'_>, id: Id) -> Result<Proven,
 }
 
 /// `GetBatch(batchId)`.
-pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<BatchHead, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, id: Id) -> Result<BatchHead, ContractError> {
     freeze::head(context, &id)
 }
 
 /// `GetBatchPart(batchId, part)`: requests and slots of a frozen batch, 250 of each at a time, from part 0.
-pub(super) fn part(
+pub(crate) fn part(
     context: &mut Context<'_>,
     id: Id,
     part: u32,
@@ -110,6 +110,10 @@ pub(super) fn part(
 }
 
 /// `GetResult(batchId)`.
+pub(crate) fn get_result(context: &mut Context<'_>, id: Id) -> Result<BatchResult, ContractError> {
+    stored_result(context, &id)
+}
+
 pub(super) fn stored_result(
     context: &mut Context<'_>,
     id: &Id,

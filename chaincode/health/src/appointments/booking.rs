@@ -37,7 +37,7 @@ const UNSCORED: Score = Score {
 /// `Book(requestId, slotId)`: the deposit is the fee for the whole slot.
 ///
 /// In an own pool, a booking with a fee is only accepted. The patient then pays on the main channel, and confirms.
-pub(super) fn book(context: &mut Context<'_>, id: Id, slot: Id) -> Result<Match, ContractError> {
+pub(crate) fn book(context: &mut Context<'_>, id: Id, slot: Id) -> Result<Match, ContractError> {
     let patient = own_pool::patient(context)?;
     if context.bytes(&store::request(&id))?.is_some() {
         return Err(error::TAKEN.because("the request id is taken").at("/requestId"));

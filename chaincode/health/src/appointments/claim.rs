@@ -28,7 +28,7 @@ use crate::{
 type Rank = (Standing, u32);
 
 /// `Claim(requestId, slotId)`: for one of the best requests for the slot.
-pub(super) fn claim(
+pub(crate) fn claim(
     context: &mut Context<'_>,
     request: Id,
     slot: Id,
@@ -37,7 +37,7 @@ pub(super) fn claim(
 }
 
 /// `ClaimBecause(requestId, slotId, reason)`: for any request; the reason stays with the match.
-pub(super) fn claim_because(
+pub(crate) fn claim_because(
     context: &mut Context<'_>,
     request: Id,
     slot: Id,

@@ -28,7 +28,7 @@ pub const SETTLE_SECONDS: i64 = 48 * 3600;
 ///
 /// The deposit covers at least the visit that was asked for at the practitioner's price. A visit that an insurer pays needs
 /// none, and then no channel is opened.
-pub(super) fn confirm(
+pub(crate) fn confirm(
     context: &mut Context<'_>,
     id: Id,
     deposit: Deposit,

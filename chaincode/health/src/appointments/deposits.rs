@@ -3,13 +3,12 @@
 //! The payment channel stays proposed until the practitioner starts the visit. Until then either side can refund it at once,
 //! so an interrupted confirmation locks no money.
 
-use carecord_chaincode::{Context, Contract, ContractError, Function, codes};
+use carecord_chaincode::{Context, ContractError, codes};
 
 use crate::{
     appointments::{confirm, model::Deposit, store},
     channels::{self, Channel, ChannelId, NewChannel, Status},
-    common_events::CHANNEL_CHANGED,
-    error::{ABSENT, FUNDS, NOT_TRANSFERABLE, PERSON, STATE},
+    error::STATE,
     home::{is_at_home, on_main},
     ids::Id,
     person, policy,
@@ -23,45 +22,8 @@ struct Paid {
     terms: NewChannel,
 }
 
-/// Adds the functions.
-pub(super) fn declare(contract: Contract) -> Contract {
-    contract
-        .function(
-            Function::evaluate(
-                "DepositTerms",
-                "returns what to pass to OpenDeposit before a match is confirmed, or null if Confirm is enough",
-                &["matchId", "deposit"],
-                terms,
-            )
-            .roles(&["patient"])
-            .errors(&[PERSON, ABSENT, STATE, codes::VALUE]),
-        )
-        .function(
-            Function::submit(
-                "OpenDeposit",
-                "pays the deposit for a match of a home channel into a proposed payment channel on the main channel",
-                &["channel"],
-                open,
-            )
-            .roles(&["patient"])
-            .errors(&[PERSON, ABSENT, STATE, FUNDS, NOT_TRANSFERABLE, codes::VALUE])
-            .events(&[CHANNEL_CHANGED]),
-        )
-        .function(
-            Function::submit(
-                "RefundDeposit",
-                "returns the deposit of a proposed payment channel to its payer",
-                &["channelId"],
-                channels::cancel_as_either_side,
-            )
-            .roles(&["patient", "practitioner"])
-            .errors(&[PERSON, ABSENT, STATE])
-            .events(&[CHANNEL_CHANGED]),
-        )
-}
-
 /// `DepositTerms(matchId, deposit)`.
-fn terms(
+pub(crate) fn terms(
     context: &mut Context<'_>,
     id: Id,
     deposit: Deposit,
@@ -72,7 +34,7 @@ fn terms(
 }
 
 /// `OpenDeposit(channel)`: idempotent.
-fn open(context: &mut Context<'_>, terms: NewChannel) -> Result<Channel, ContractError> {
+pub(crate) fn open(context: &mut Context<'_>, terms: NewChannel) -> Result<Channel, ContractError> {
     let payer = person::caller(context)?;
     if let Some(earlier) = find(context, &payer.id, &terms)? {
         return Ok(earlier);

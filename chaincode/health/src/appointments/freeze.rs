@@ -24,7 +24,7 @@ pub const LATE_SECONDS_MAX: i64 = 120;
 /// `FreezeBatch(batchId, specialty, before)`: the requests made before a moment, oldest first, and the slots to come.
 ///
 /// A pool has one batch at a time, so that nobody freezes until a result pleases them: while one waits to be run, that is the answer.
-pub(super) fn freeze(
+pub(crate) fn freeze(
     context: &mut Context<'_>,
     id: Id,
     family: Specialty,

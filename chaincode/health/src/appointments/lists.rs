@@ -15,7 +15,7 @@ use crate::{
 };
 
 /// `ListOpen(specialty, after, limit)`: the pool of a specialty the caller serves, oldest first.
-pub(super) fn open(
+pub(crate) fn open(
     context: &mut Context<'_>,
     specialty: Specialty,
     after: String,
@@ -42,7 +42,7 @@ pub(super) fn open(
 }
 
 /// `ListMine(after, limit)`: the calling patient's requests, oldest first.
-pub(super) fn mine(
+pub(crate) fn mine(
     context: &mut Context<'_>,
     after: String,
     limit: u32,
@@ -58,7 +58,7 @@ pub(super) fn mine(
 }
 
 /// `ListMatches(after, limit)`: the caller's matches, as patient or practitioner, oldest first.
-pub(super) fn matches(
+pub(crate) fn matches(
     context: &mut Context<'_>,
     after: String,
     limit: u32,

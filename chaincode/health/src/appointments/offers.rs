@@ -64,7 +64,7 @@ json_object! {
 }
 
 /// `OfferSlots(slots, offer)`: these slots are in no pool, so no batch assigns them.
-pub(super) fn offer(
+pub(crate) fn offer(
     context: &mut Context<'_>,
     new: Vec<NewSlot>,
     offer: SlotOffer,
@@ -112,7 +112,7 @@ pub(super) fn bookable(
 }
 
 /// `ListBookable(after, limit)`: those who have offered a slot that lies ahead, whether or not it is still free.
-pub(super) fn practitioners(
+pub(crate) fn practitioners(
     context: &mut Context<'_>,
     after: String,
     limit: u32,
@@ -142,7 +142,7 @@ fn is_offering(context: &mut Context<'_>, practitioner: &Id) -> Result<bool, Con
 /// `ListFreeSlots(practitionerId, after, limit)`, in order of time.
 ///
 /// Other callers than the practitioner get only what can be booked, and the location only of a visit in person.
-pub(super) fn free_slots(
+pub(crate) fn free_slots(
     context: &mut Context<'_>,
     practitioner: Id,
     after: String,
@@ -172,7 +172,7 @@ pub(super) fn free_slots(
 }
 
 /// `ListVisits(after, limit)`: a page of `ListMatches`.
-pub(super) fn visits(
+pub(crate) fn visits(
     context: &mut Context<'_>,
     after: String,
     limit: u32,

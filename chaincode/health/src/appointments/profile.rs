@@ -26,7 +26,7 @@ const DAY_MINUTES: u32 = 24 * 60;
 pub(super) const RATE_MAX: u64 = 1_000_000_000;
 
 /// `Qualify(practitionerId, specialties)`: an empty list takes back what was vouched for.
-pub(super) fn qualify(
+pub(crate) fn qualify(
     context: &mut Context<'_>,
     practitioner: Id,
     specialties: Vec<Specialty>,
@@ -50,7 +50,7 @@ pub(super) fn qualify(
 }
 
 /// `SetProfile(profile)`.
-pub(super) fn set(context: &mut Context<'_>, profile: Profile) -> Result<(), ContractError> {
+pub(crate) fn set(context: &mut Context<'_>, profile: Profile) -> Result<(), ContractError> {
     let practitioner = person::caller(context)?;
     let refuse = |reason: &str, at: &str| {
         Err(codes::VALUE.because(reason.to_owned()).at(format!("/profile/{at}")))
@@ -88,7 +88,7 @@ pub(super) fn check_orgs<'a>(
 }
 
 /// `GetProfile(practitionerId)`.
-pub(super) fn get(context: &mut Context<'_>, practitioner: Id) -> Result<Profile, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, practitioner: Id) -> Result<Profile, ContractError> {
     find(context, &practitioner)?.ok_or_else(|| error::ABSENT.because("no such profile"))
 }
 

@@ -27,7 +27,7 @@ const LISTED_MAX: usize = 16;
 const MINUTES_MAX: u32 = 8 * 60;
 
 /// `Request(request)`.
-pub(super) fn request(
+pub(crate) fn request(
     context: &mut Context<'_>,
     new: NewRequest,
 ) -> Result<Request, ContractError> {
@@ -147,7 +147,7 @@ fn check_values(terms: &Terms, now: i64, at: &str) -> Result<(), ContractError> 
 }
 
 /// `Amend(requestId, terms)`: an open request's terms; waiting goes on.
-pub(super) fn amend(
+pub(crate) fn amend(
     context: &mut Context<'_>,
     id: Id,
     terms: Terms,
@@ -163,7 +163,7 @@ pub(super) fn amend(
 }
 
 /// `Cancel(requestId)`: also undoes its match, until the patient has checked in.
-pub(super) fn cancel(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn cancel(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let mut request = own(context, &id)?;
     match request.status {
         RequestStatus::Open => {}

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use carecord_chaincode::{Context, Contract, ContractError, Function, codes};
+use carecord_chaincode::{Context, ContractError, codes};
 
 use crate::{
     appointments::{
@@ -12,40 +12,18 @@ use crate::{
         slots::{self, PUBLISHED_MAX},
         store,
     },
-    error::{LIMIT, PERSON, SPECIALTY, STATE, TAKEN},
+    error::TAKEN,
     ids::Id,
     person,
 };
 
-/// Adds the functions.
-pub(super) fn declare(contract: Contract) -> Contract {
-    contract
-        .function(
-            Function::submit(
-                "ReserveSlots",
-                "reserves time on the main channel for slots that the caller then publishes on their hospital's home channel",
-                &["slots"],
-                reserve,
-            )
-            .roles(&["practitioner"])
-            .errors(&[PERSON, STATE, SPECIALTY, TAKEN, LIMIT, codes::VALUE]),
-        )
-        .function(
-            Function::submit(
-                "ReleaseSlots",
-                "ends the reservations of slots that the caller has withdrawn on the home channel",
-                &["slotIds"],
-                release,
-            )
-            .roles(&["practitioner"])
-            .errors(&[PERSON, codes::VALUE]),
-        )
-}
-
 /// `ReserveSlots(slots)`: returns the ids that were not reserved yet.
 ///
 /// Reservations may overlap each other, so an interrupted attempt does not block the next. The home channel refuses slots that overlap.
-fn reserve(context: &mut Context<'_>, new: Vec<NewSlot>) -> Result<Vec<Id>, ContractError> {
+pub(crate) fn reserve(
+    context: &mut Context<'_>,
+    new: Vec<NewSlot>,
+) -> Result<Vec<Id>, ContractError> {
     let practitioner = person::caller(context)?.id;
     slots::families(context, &practitioner)?;
     slots::check(&new, context.now())?;
@@ -67,7 +45,7 @@ fn reserve(context: &mut Context<'_>, new: Vec<NewSlot>) -> Result<Vec<Id>, Cont
 }
 
 /// `ReleaseSlots(slotIds)`: ignores ids that the caller has not reserved.
-fn release(context: &mut Context<'_>, ids: Vec<Id>) -> Result<(), ContractError> {
+pub(crate) fn release(context: &mut Context<'_>, ids: Vec<Id>) -> Result<(), ContractError> {
     let practitioner = person::caller(context)?.id;
     if ids.len() > PUBLISHED_MAX {
         return Err(codes::VALUE.because("a call releases up to 100 slots").at("/slotIds"));

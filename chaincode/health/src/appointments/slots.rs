@@ -26,7 +26,7 @@ const SLOT_SECONDS_MIN: i64 = 5 * 60;
 const AHEAD_SECONDS_MAX: i64 = 366 * 24 * 3600;
 
 /// `PublishSlots(slots)`: in order of time, none overlapping another of the practitioner.
-pub(super) fn publish(context: &mut Context<'_>, slots: Vec<NewSlot>) -> Result<(), ContractError> {
+pub(crate) fn publish(context: &mut Context<'_>, slots: Vec<NewSlot>) -> Result<(), ContractError> {
     let practitioner = person::caller(context)?;
     let families = families(context, &practitioner.id)?;
     add(context, practitioner, slots, &families)
@@ -158,7 +158,7 @@ fn check_overlap(
 pub(super) const CALENDAR_MAX: usize = 5000;
 
 /// `WithdrawSlot(slotId)`.
-pub(super) fn withdraw(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn withdraw(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let practitioner = person::caller(context)?;
     let slot = own(context, &practitioner.id, &id)?;
     // In an own pool this can be repeated, because the client may still have to release the reservation.

@@ -39,7 +39,7 @@ json_object! {
 }
 
 /// `Stats(practitionerId, from, until)`: to the practitioner and their organisation's administrators.
-pub(super) fn stats(
+pub(crate) fn stats(
     context: &mut Context<'_>,
     practitioner: Id,
     from: i64,

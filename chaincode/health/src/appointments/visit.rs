@@ -22,7 +22,7 @@ pub const EARLY_SECONDS: i64 = 30 * 60;
 pub const GRACE_SECONDS: i64 = 30 * 60;
 
 /// `CheckIn(matchId)`: the patient is there.
-pub(super) fn check_in(context: &mut Context<'_>, id: Id) -> Result<Match, ContractError> {
+pub(crate) fn check_in(context: &mut Context<'_>, id: Id) -> Result<Match, ContractError> {
     let (mut found, party) = outcome::of_caller(context, &id)?;
     only(party, Party::Patient)?;
     outcome::expect(&found, &[MatchStatus::Confirmed])?;
@@ -37,7 +37,7 @@ pub(super) fn check_in(context: &mut Context<'_>, id: Id) -> Result<Match, Contr
 }
 
 /// `Start(matchId)`: the practitioner begins, if the visit can be paid.
-pub(super) fn start(context: &mut Context<'_>, id: Id) -> Result<Match, ContractError> {
+pub(crate) fn start(context: &mut Context<'_>, id: Id) -> Result<Match, ContractError> {
     let (mut found, party) = outcome::of_caller(context, &id)?;
     only(party, Party::Practitioner)?;
     outcome::expect(&found, &[MatchStatus::CheckedIn])?;
@@ -53,7 +53,7 @@ pub(super) fn start(context: &mut Context<'_>, id: Id) -> Result<Match, Contract
 }
 
 /// `Stop(matchId)`: either side ends it.
-pub(super) fn stop(context: &mut Context<'_>, id: Id) -> Result<Match, ContractError> {
+pub(crate) fn stop(context: &mut Context<'_>, id: Id) -> Result<Match, ContractError> {
     let (mut found, _) = outcome::of_caller(context, &id)?;
     outcome::expect(&found, &[MatchStatus::Running])?;
     let now = context.now();
@@ -71,7 +71,7 @@ pub(super) fn stop(context: &mut Context<'_>, id: Id) -> Result<Match, ContractE
 ///
 /// The practitioner may say so of a patient who has not checked in; the patient of a practitioner who has not begun, and then the
 /// request waits again.
-pub(super) fn no_show(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn no_show(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let (found, party) = outcome::of_caller(context, &id)?;
     let (awaited, status) = match party {
         Party::Practitioner => (MatchStatus::Confirmed, MatchStatus::PatientAbsent),

@@ -82,7 +82,7 @@ impl Mandate {
 }
 
 /// `Mandate(mandate)`: by a patient for their own trail, by a regulator for an organisation's.
-pub(super) fn give(context: &mut Context<'_>, new: NewMandate) -> Result<Mandate, ContractError> {
+pub(crate) fn give(context: &mut Context<'_>, new: NewMandate) -> Result<Mandate, ContractError> {
     let giver = person::caller(context)?;
     let now = context.now();
     let NewMandate { id, auditor, org, purpose, since, until } = new;
@@ -132,7 +132,7 @@ pub(super) fn give(context: &mut Context<'_>, new: NewMandate) -> Result<Mandate
 }
 
 /// `ApproveMandate(mandateId)`: by another organisation than the regulator's.
-pub(super) fn approve(context: &mut Context<'_>, id: Id) -> Result<Mandate, ContractError> {
+pub(crate) fn approve(context: &mut Context<'_>, id: Id) -> Result<Mandate, ContractError> {
     let org = person::admin_org(context)?;
     let mandate = find(context, &id)?.filter(|mandate| mandate.org.is_some());
     let mut mandate = mandate.ok_or_else(absent)?;
@@ -149,7 +149,7 @@ pub(super) fn approve(context: &mut Context<'_>, id: Id) -> Result<Mandate, Cont
 }
 
 /// `EndMandate(mandateId)`: by the patient, or by a regulator of the organisation that gave it.
-pub(super) fn end(context: &mut Context<'_>, id: Id) -> Result<Mandate, ContractError> {
+pub(crate) fn end(context: &mut Context<'_>, id: Id) -> Result<Mandate, ContractError> {
     let caller = person::caller(context)?;
     let gave = |mandate: &Mandate| match &mandate.patient {
         Some(patient) => *patient == caller.id,
@@ -185,7 +185,7 @@ pub(crate) fn end_all(
 }
 
 /// `ListMandates(after, limit)`: the calling auditor's, ended ones too.
-pub(super) fn list(
+pub(crate) fn list(
     context: &mut Context<'_>,
     after: String,
     limit: u32,

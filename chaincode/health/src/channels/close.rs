@@ -23,7 +23,7 @@ json_object! {
 }
 
 /// `Invoice(channelId, invoice)`.
-pub(super) fn invoice(
+pub(crate) fn invoice(
     context: &mut Context<'_>,
     id: ChannelId,
     invoice: Invoice,
@@ -35,7 +35,7 @@ pub(super) fn invoice(
 }
 
 /// `PayInvoice(channelId, hash)`: the payer's own transaction is the signature that extras need.
-pub(super) fn pay_invoice(
+pub(crate) fn pay_invoice(
     context: &mut Context<'_>,
     id: ChannelId,
     hash: Commitment,
@@ -51,7 +51,7 @@ pub(super) fn pay_invoice(
 }
 
 /// `PayPart(channelId, amount)`.
-pub(super) fn pay_part(
+pub(crate) fn pay_part(
     context: &mut Context<'_>,
     id: ChannelId,
     amount: Amount,
@@ -63,7 +63,7 @@ pub(super) fn pay_part(
 }
 
 /// `CloseCooperative(channelId, state)`.
-pub(super) fn cooperative(
+pub(crate) fn cooperative(
     context: &mut Context<'_>,
     id: ChannelId,
     state: SignedState,
@@ -76,7 +76,7 @@ pub(super) fn cooperative(
 }
 
 /// `CloseUnilateral(channelId, close)`.
-pub(super) fn unilateral(
+pub(crate) fn unilateral(
     context: &mut Context<'_>,
     id: ChannelId,
     close: Close,
@@ -94,7 +94,7 @@ pub(super) fn unilateral(
 }
 
 /// `Expire(channelId)`.
-pub(super) fn expire(context: &mut Context<'_>, id: ChannelId) -> Result<Channel, ContractError> {
+pub(crate) fn expire(context: &mut Context<'_>, id: ChannelId) -> Result<Channel, ContractError> {
     let (mut channel, side) = ledger::own(context, &id, &[Side::Payer, Side::Payee])?;
     channel.expire(side, context.now())?;
     begin(context, &channel)?;
@@ -111,7 +111,7 @@ fn begin(context: &mut Context<'_>, channel: &Channel) -> Result<(), ContractErr
 ///
 /// Each call reads what the one before it wrote, so no two of them are valid in one block: their number is a lower
 /// bound of the blocks since the close, equal on every peer. The channel itself is only read.
-pub(super) fn witness(context: &mut Context<'_>, id: ChannelId) -> Result<Beats, ContractError> {
+pub(crate) fn witness(context: &mut Context<'_>, id: ChannelId) -> Result<Beats, ContractError> {
     let (channel, _) = ledger::watched(context, &id)?;
     let count = beats(context, &id)?;
     if channel.status != Status::Closing || count >= channel.window_blocks {
@@ -125,7 +125,7 @@ pub(super) fn witness(context: &mut Context<'_>, id: ChannelId) -> Result<Beats,
 }
 
 /// `Challenge(channelId, state)`: by the side itself, or by its watchtower, whose word ends nothing.
-pub(super) fn challenge(
+pub(crate) fn challenge(
     context: &mut Context<'_>,
     id: ChannelId,
     state: SignedState,
@@ -147,7 +147,7 @@ pub(super) fn challenge(
 }
 
 /// `Finalize(channelId)`.
-pub(super) fn finalize(context: &mut Context<'_>, id: ChannelId) -> Result<Channel, ContractError> {
+pub(crate) fn finalize(context: &mut Context<'_>, id: ChannelId) -> Result<Channel, ContractError> {
     let (mut channel, _) = ledger::watched(context, &id)?;
     let clock = Clock { now: context.now(), blocks: beats(context, &id)? };
     let payout = channel.finalize(clock)?;
@@ -161,18 +161,18 @@ fn beats(context: &mut Context<'_>, id: &ChannelId) -> Result<u32, ContractError
 }
 
 /// `Get(channelId)`.
-pub(super) fn get(context: &mut Context<'_>, id: ChannelId) -> Result<Channel, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, id: ChannelId) -> Result<Channel, ContractError> {
     Ok(ledger::watched(context, &id)?.0)
 }
 
 /// `Beats(channelId)`.
-pub(super) fn get_beats(context: &mut Context<'_>, id: ChannelId) -> Result<Beats, ContractError> {
+pub(crate) fn get_beats(context: &mut Context<'_>, id: ChannelId) -> Result<Beats, ContractError> {
     ledger::watched(context, &id)?;
     Ok(Beats { count: beats(context, &id)? })
 }
 
 /// `ListMine(after, limit)`.
-pub(super) fn list_mine(
+pub(crate) fn list_mine(
     context: &mut Context<'_>,
     after: String,
     limit: u32,

@@ -32,7 +32,7 @@ pub const WINDOW_BLOCKS_MAX: u32 = 100;
 pub const LIFE_SECONDS_MAX: i64 = 366 * 24 * 3600;
 
 /// `Open(channel)`.
-pub(super) fn open(context: &mut Context<'_>, new: NewChannel) -> Result<Channel, ContractError> {
+pub(crate) fn open(context: &mut Context<'_>, new: NewChannel) -> Result<Channel, ContractError> {
     let payer = person::caller(context)?;
     let mut book = Book::new();
     let channel = open_for(context, &mut book, &payer, new)?;
@@ -167,7 +167,7 @@ pub(crate) fn key_of(who: &Subject) -> Result<String, ContractError> {
 }
 
 /// `Accept(channelId)`.
-pub(super) fn accept(context: &mut Context<'_>, id: ChannelId) -> Result<Channel, ContractError> {
+pub(crate) fn accept(context: &mut Context<'_>, id: ChannelId) -> Result<Channel, ContractError> {
     let (mut channel, _) = ledger::own(context, &id, &[Side::Payee])?;
     channel.accept(context.now())?;
     let mut book = Book::new();
@@ -178,7 +178,7 @@ pub(super) fn accept(context: &mut Context<'_>, id: ChannelId) -> Result<Channel
 }
 
 /// `Cancel(channelId)`.
-pub(super) fn cancel(context: &mut Context<'_>, id: ChannelId) -> Result<Channel, ContractError> {
+pub(crate) fn cancel(context: &mut Context<'_>, id: ChannelId) -> Result<Channel, ContractError> {
     cancel_as(context, &id, &[Side::Payer])
 }
 
@@ -208,7 +208,7 @@ fn cancel_as(
 }
 
 /// `TopUp(channelId, amount, base)`.
-pub(super) fn top_up(
+pub(crate) fn top_up(
     context: &mut Context<'_>,
     id: ChannelId,
     amount: Amount,
@@ -233,7 +233,7 @@ pub(super) fn top_up(
 ///
 /// Who closes alone may not appoint anybody while the other side's objection is waited for: each change of the channel
 /// makes a challenge that was simulated before it void.
-pub(super) fn delegate(
+pub(crate) fn delegate(
     context: &mut Context<'_>,
     id: ChannelId,
     tower: Id,

@@ -24,7 +24,7 @@ use crate::{
 };
 
 /// `Unadopted(patientId)`.
-pub(super) fn list(context: &mut Context<'_>, patient: Id) -> Result<Vec<Claim>, ContractError> {
+pub(crate) fn list(context: &mut Context<'_>, patient: Id) -> Result<Vec<Claim>, ContractError> {
     let insurer = person::caller(context)?.msp;
     Ok(queues::of_member(context, &insurer, &patient)?.iter().filter_map(original).collect())
 }
@@ -38,7 +38,7 @@ pub(super) fn original(header: &Header) -> Option<Claim> {
 }
 
 /// `Adopt(claimId)`.
-pub(super) fn adopt(context: &mut Context<'_>, id: Id) -> Result<ClaimEntry, ContractError> {
+pub(crate) fn adopt(context: &mut Context<'_>, id: Id) -> Result<ClaimEntry, ContractError> {
     let clerk = person::caller(context)?;
     let header = Header::for_party(context, &clerk, &id)?;
     let Some(original) = original(&header) else { return header.entry(context) };

@@ -27,7 +27,7 @@ pub const AUTHORISATIONS_MAX: usize = 20;
 const DEFAULT_DAYS: i64 = 90;
 
 /// `RequestAuthorisation(request)`.
-pub(super) fn request(
+pub(crate) fn request(
     context: &mut Context<'_>,
     request: AuthorisationRequest,
 ) -> Result<AuthorisationDetails, ContractError> {
@@ -68,7 +68,7 @@ pub(super) fn request(
 }
 
 /// `AnswerAuthorisation(answer)`.
-pub(super) fn answer(
+pub(crate) fn answer(
     context: &mut Context<'_>,
     answer: AuthorisationAnswer,
 ) -> Result<AuthorisationDetails, ContractError> {
@@ -85,7 +85,7 @@ pub(super) fn answer(
 }
 
 /// `DecidePriorAuth(authorisationId, decision, until)`.
-pub(super) fn decide(
+pub(crate) fn decide(
     context: &mut Context<'_>,
     id: Id,
     decision: Decision,
@@ -104,7 +104,7 @@ pub(super) fn decide(
 }
 
 /// `WithdrawAuthorisation(authorisationId, from)`. An unanswered request is withdrawn as a whole.
-pub(super) fn withdraw(
+pub(crate) fn withdraw(
     context: &mut Context<'_>,
     id: Id,
     from: Option<i64>,
@@ -122,7 +122,7 @@ pub(super) fn withdraw(
 }
 
 /// `Authorisations(patientId, after, limit)`.
-pub(super) fn list(
+pub(crate) fn list(
     context: &mut Context<'_>,
     patient: Id,
     after: String,

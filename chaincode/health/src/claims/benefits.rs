@@ -20,7 +20,7 @@ use crate::{
 };
 
 /// `Members(planId, after, limit)`.
-pub(super) fn members(
+pub(crate) fn members(
     context: &mut Context<'_>,
     plan: Id,
     after: String,
@@ -35,7 +35,7 @@ pub(super) fn members(
 }
 
 /// `Coverage(patientId)`. A practitioner sees it for their hospital's patients, and for plans with their hospital in the network.
-pub(super) fn coverage(
+pub(crate) fn coverage(
     context: &mut Context<'_>,
     patient: Id,
 ) -> Result<Vec<Enrolment>, ContractError> {
@@ -58,7 +58,7 @@ pub(super) fn coverage(
 }
 
 /// `Benefits(patientId, day)`.
-pub(super) fn benefits(
+pub(crate) fn benefits(
     context: &mut Context<'_>,
     patient: Id,
     day: i64,

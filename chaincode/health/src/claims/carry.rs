@@ -45,7 +45,7 @@ json_object! {
 }
 
 /// `CarrySums(carry)`: the insurer proposes, the member signs.
-pub(super) fn carry(context: &mut Context<'_>, carry: Carry) -> Result<Carried, ContractError> {
+pub(crate) fn carry(context: &mut Context<'_>, carry: Carry) -> Result<Carried, ContractError> {
     let caller = person::caller(context)?;
     let mut carried = of_party(context, &caller, &carry.enrolment)?;
     let years = calendar::year(calendar::DAY_MIN)..=calendar::year(calendar::DAY_MAX);
@@ -72,7 +72,7 @@ pub(super) fn carry(context: &mut Context<'_>, carry: Carry) -> Result<Carried, 
 }
 
 /// `Carried(enrolmentId)`.
-pub(super) fn carried(context: &mut Context<'_>, enrolment: Id) -> Result<Carried, ContractError> {
+pub(crate) fn carried(context: &mut Context<'_>, enrolment: Id) -> Result<Carried, ContractError> {
     let caller = person::caller(context)?;
     of_party(context, &caller, &enrolment)
 }

@@ -34,7 +34,7 @@ pub fn objection(coded: &str) -> Option<&'static str> {
 }
 
 /// `CheckCodes()`.
-pub(super) fn check(context: &mut Context<'_>) -> Result<(), ContractError> {
+pub(crate) fn check(context: &mut Context<'_>) -> Result<(), ContractError> {
     person::caller(context)?;
     let all: Vec<String> = opening::plain(context, "codes")?;
     match all.iter().enumerate().find_map(|(position, it)| Some((position, objection(it)?))) {

@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// `SetCover(change)`.
-pub(super) fn set_cover(
+pub(crate) fn set_cover(
     context: &mut Context<'_>,
     change: CoverChange,
 ) -> Result<CoverResult, ContractError> {

@@ -30,7 +30,7 @@ pub const ADJUDICATE_TRANSIENT: &[&str] =
     &["claim", "schedule", "accumulators", "authorisations", "outcome", "salts"];
 
 /// `Adjudicate(claimId)`.
-pub(super) fn adjudicate(context: &mut Context<'_>, id: Id) -> Result<Claim, ContractError> {
+pub(crate) fn adjudicate(context: &mut Context<'_>, id: Id) -> Result<Claim, ContractError> {
     let clerk = person::caller(context)?;
     let (_, mut claim) = claim_of(context, &id, &clerk)?;
     if claim.status == ClaimStatus::Adjudicated {

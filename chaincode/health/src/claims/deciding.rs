@@ -31,7 +31,7 @@ use crate::{
 };
 
 /// `Decide(claimId, confirms)`.
-pub(super) fn decide(
+pub(crate) fn decide(
     context: &mut Context<'_>,
     id: Id,
     confirms: Option<Id>,
@@ -67,7 +67,7 @@ pub(super) fn decide(
 }
 
 /// `Preview(claimId)`. The entry and the history are those of the claim as it is stored.
-pub(super) fn preview(
+pub(crate) fn preview(
     context: &mut Context<'_>,
     id: Id,
 ) -> Result<ClaimExplanation, ContractError> {

@@ -37,7 +37,7 @@ json_object! {
 }
 
 /// `Decisions(enrolmentId)`.
-pub(super) fn decisions(
+pub(crate) fn decisions(
     context: &mut Context<'_>,
     enrolment: Id,
 ) -> Result<Vec<DecidedYear>, ContractError> {

@@ -31,7 +31,7 @@ use crate::{
 const MINUTE_SECONDS: u64 = 60;
 
 /// `SignEncounter(encounterId, patientId, facts)`: the practitioner's signature.
-pub(super) fn sign(
+pub(crate) fn sign(
     context: &mut Context<'_>,
     id: Id,
     patient: Id,
@@ -59,7 +59,7 @@ pub(super) fn sign(
 }
 
 /// `ConfirmEncounter(encounterId)`: the patient's signature.
-pub(super) fn confirm(context: &mut Context<'_>, id: Id) -> Result<Encounter, ContractError> {
+pub(crate) fn confirm(context: &mut Context<'_>, id: Id) -> Result<Encounter, ContractError> {
     let patient = person::caller(context)?;
     let key = keys::encounter(&id);
     let found: Option<Encounter> = context.get(&key)?;
@@ -76,7 +76,7 @@ pub(super) fn confirm(context: &mut Context<'_>, id: Id) -> Result<Encounter, Co
 }
 
 /// `ReportOverlap(claimId, encounterId)`: the insurer shows that the practitioner was elsewhere at the same time.
-pub(super) fn report_overlap(
+pub(crate) fn report_overlap(
     context: &mut Context<'_>,
     claim: Id,
     other: Id,
@@ -108,7 +108,7 @@ pub(super) fn report_overlap(
 }
 
 /// `ClearFlags(claimId)`.
-pub(super) fn clear_flags(context: &mut Context<'_>, claim: Id) -> Result<Claim, ContractError> {
+pub(crate) fn clear_flags(context: &mut Context<'_>, claim: Id) -> Result<Claim, ContractError> {
     let clerk = person::caller(context)?;
     let (key, mut claim) = claim_of(context, &claim, &clerk)?;
     if claim.flags.is_empty() {

@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// `Explanation(claimId)`.
-pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<ClaimExplanation, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, id: Id) -> Result<ClaimExplanation, ContractError> {
     let caller = person::caller(context)?;
     let header = Header::for_party(context, &caller, &id)?;
     let case = Case::open(context, header)?;
@@ -24,7 +24,7 @@ pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<ClaimExplanation,
 }
 
 /// `Breakdown(claimId)`.
-pub(super) fn breakdown(
+pub(crate) fn breakdown(
     context: &mut Context<'_>,
     id: Id,
 ) -> Result<ClaimBreakdown, ContractError> {

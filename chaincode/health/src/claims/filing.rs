@@ -42,7 +42,7 @@ struct Prepared {
 }
 
 /// `CheckFiling(claim)`.
-pub(super) fn check(
+pub(crate) fn check(
     context: &mut Context<'_>,
     new: NewFiling,
 ) -> Result<FilingCheck, ContractError> {
@@ -61,7 +61,7 @@ pub(super) fn check(
 }
 
 /// `File(claim)`.
-pub(super) fn file(
+pub(crate) fn file(
     context: &mut Context<'_>,
     new: NewFiling,
 ) -> Result<FilingResult, ContractError> {

@@ -68,7 +68,7 @@ pub(super) fn check(
 }
 
 /// `Release(claimId)`. A later version of the claim can be held again.
-pub(super) fn release(context: &mut Context<'_>, id: Id) -> Result<ClaimEntry, ContractError> {
+pub(crate) fn release(context: &mut Context<'_>, id: Id) -> Result<ClaimEntry, ContractError> {
     let clerk = person::caller(context)?;
     let header = Header::for_party(context, &clerk, &id)?;
     let note: ClaimNote = opening::plain(context, "reason")?;

@@ -19,22 +19,22 @@ use crate::{
 };
 
 /// `Deny(claimId)`.
-pub(super) fn deny(context: &mut Context<'_>, id: Id) -> Result<ClaimEntry, ContractError> {
+pub(crate) fn deny(context: &mut Context<'_>, id: Id) -> Result<ClaimEntry, ContractError> {
     change(context, &id, ClaimState::Denied)
 }
 
 /// `Pend(claimId)`.
-pub(super) fn pend(context: &mut Context<'_>, id: Id) -> Result<ClaimEntry, ContractError> {
+pub(crate) fn pend(context: &mut Context<'_>, id: Id) -> Result<ClaimEntry, ContractError> {
     change(context, &id, ClaimState::Pended)
 }
 
 /// `Reopen(claimId)`.
-pub(super) fn reopen(context: &mut Context<'_>, id: Id) -> Result<ClaimEntry, ContractError> {
+pub(crate) fn reopen(context: &mut Context<'_>, id: Id) -> Result<ClaimEntry, ContractError> {
     change(context, &id, ClaimState::Reopened)
 }
 
 /// `Void(claimId)`.
-pub(super) fn void(context: &mut Context<'_>, id: Id) -> Result<ClaimEntry, ContractError> {
+pub(crate) fn void(context: &mut Context<'_>, id: Id) -> Result<ClaimEntry, ContractError> {
     change(context, &id, ClaimState::Voided)
 }
 

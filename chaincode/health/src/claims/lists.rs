@@ -28,7 +28,7 @@ json_object! {
 }
 
 /// `Get(claimId)`.
-pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Claim, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, id: Id) -> Result<Claim, ContractError> {
     let caller = person::caller(context)?;
     let found: Option<Claim> = context.get(&keys::claim(&id))?;
     let found = found.filter(|claim| is_party(&caller, claim));
@@ -36,7 +36,7 @@ pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Claim, ContractEr
 }
 
 /// `Statement(after, limit, filter)`: the claims of the calling patient, or of the caller's insurer or hospital.
-pub(super) fn statement(
+pub(crate) fn statement(
     context: &mut Context<'_>,
     after: String,
     limit: u32,

@@ -51,7 +51,7 @@ impl Profile {
 }
 
 /// `UpdateAccount(patientId)`.
-pub(super) fn update(context: &mut Context<'_>, patient: Id) -> Result<(), ContractError> {
+pub(crate) fn update(context: &mut Context<'_>, patient: Id) -> Result<(), ContractError> {
     let (account, _) = open(context, &patient)?;
     let update = opening::plain(context, "account")?;
     apply(context, account, update)
@@ -97,7 +97,7 @@ fn apply(
 }
 
 /// `Unlink(patientId)`. The member number goes too, because it would link the account again.
-pub(super) fn unlink(context: &mut Context<'_>, patient: Id) -> Result<(), ContractError> {
+pub(crate) fn unlink(context: &mut Context<'_>, patient: Id) -> Result<(), ContractError> {
     let (mut account, _) = open(context, &patient)?;
     let before = profile(context, &account)?;
     save_profile(context, &mut account, &before, &Profile::default())?;
@@ -106,7 +106,7 @@ pub(super) fn unlink(context: &mut Context<'_>, patient: Id) -> Result<(), Contr
 }
 
 /// `Family(patientId)`.
-pub(super) fn family(
+pub(crate) fn family(
     context: &mut Context<'_>,
     patient: Id,
 ) -> Result<Option<MemberFamily>, ContractError> {
@@ -141,13 +141,13 @@ fn save_profile(
 }
 
 /// `Account(patientId)`.
-pub(super) fn get(context: &mut Context<'_>, patient: Id) -> Result<MemberAccount, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, patient: Id) -> Result<MemberAccount, ContractError> {
     let (account, _) = open(context, &patient)?;
     describe(context, &account)
 }
 
 /// `Usage()`.
-pub(super) fn linked(context: &mut Context<'_>) -> Result<Vec<MemberAccount>, ContractError> {
+pub(crate) fn linked(context: &mut Context<'_>) -> Result<Vec<MemberAccount>, ContractError> {
     let insurer = person::caller(context)?.msp;
     let groups: Vec<MemberKey> = opening::plain(context, "groups")?;
     if groups.len() > GROUPS_MAX {
@@ -173,7 +173,7 @@ pub(super) fn linked(context: &mut Context<'_>) -> Result<Vec<MemberAccount>, Co
 }
 
 /// `AdjustAccumulators(patientId)`.
-pub(super) fn adjust(context: &mut Context<'_>, patient: Id) -> Result<(), ContractError> {
+pub(crate) fn adjust(context: &mut Context<'_>, patient: Id) -> Result<(), ContractError> {
     let clerk = person::caller(context)?;
     let (mut account, covers) = open(context, &patient)?;
     let adjustment: AccumulatorAdjustment = opening::plain(context, "adjustment")?;

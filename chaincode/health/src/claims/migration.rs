@@ -13,7 +13,7 @@ const STEP_MAX: usize = 200;
 const TABLES: [&str; 3] = [keys::ENROLMENT, keys::AUTHORISATION, keys::CLAIM];
 
 /// `Migrate()`.
-pub(super) fn migrate(context: &mut Context<'_>) -> Result<MigrationProgress, ContractError> {
+pub(crate) fn migrate(context: &mut Context<'_>) -> Result<MigrationProgress, ContractError> {
     person::caller(context)?;
     if index::is_complete(context)? {
         return Ok(MigrationProgress { done: true });

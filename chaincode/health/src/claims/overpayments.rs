@@ -17,7 +17,7 @@ use crate::{
 };
 
 /// `Overpayments(after, limit)`.
-pub(super) fn list(
+pub(crate) fn list(
     context: &mut Context<'_>,
     after: String,
     limit: u32,
@@ -34,7 +34,7 @@ pub(super) fn list(
 }
 
 /// `RecordRefund(refund)`. It moves no money.
-pub(super) fn refund(
+pub(crate) fn refund(
     context: &mut Context<'_>,
     refund: OverpaymentRefund,
 ) -> Result<Overpayment, ContractError> {

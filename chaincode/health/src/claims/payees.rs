@@ -14,7 +14,7 @@ use crate::{
 pub const PAYEES_MAX: usize = 1_000;
 
 /// `SetPayee(payee)`.
-pub(super) fn set(
+pub(crate) fn set(
     context: &mut Context<'_>,
     entry: ProviderPayee,
 ) -> Result<Vec<ProviderPayee>, ContractError> {
@@ -38,7 +38,7 @@ pub(super) fn set(
 }
 
 /// `Payees()`.
-pub(super) fn list(context: &mut Context<'_>) -> Result<Vec<ProviderPayee>, ContractError> {
+pub(crate) fn list(context: &mut Context<'_>) -> Result<Vec<ProviderPayee>, ContractError> {
     let hospital = person::actor(context)?.msp;
     registered(context, &hospital)
 }

@@ -39,7 +39,7 @@ struct Draft {
 }
 
 /// `PreviewPayment(payment)`.
-pub(super) fn preview(
+pub(crate) fn preview(
     context: &mut Context<'_>,
     payment: ClaimPayment,
 ) -> Result<RemittanceAdvice, ContractError> {
@@ -47,7 +47,7 @@ pub(super) fn preview(
 }
 
 /// `Pay(payment)`.
-pub(super) fn pay(
+pub(crate) fn pay(
     context: &mut Context<'_>,
     payment: ClaimPayment,
 ) -> Result<RemittanceDetails, ContractError> {

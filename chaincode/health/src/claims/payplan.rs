@@ -4,15 +4,11 @@
 //! The instalments add up to principal and fee exactly. One that is paid after its days of grace costs the late fee as well,
 //! whether somebody has marked it or not. After three late ones the insurer may ask for the whole rest.
 
-mod agreeing;
-mod collecting;
+pub(crate) mod agreeing;
+pub(crate) mod collecting;
 
 use carecord_chaincode::{Context, ContractError, json_object};
 
-pub(super) use self::{
-    agreeing::{accept, create, decline},
-    collecting::{default, mark_late, pay_installment, record, refund},
-};
 use crate::{
     claims::{
         api::InstalmentCredit,
@@ -106,7 +102,7 @@ json_object! {
 }
 
 /// `PaymentPlan(planId)`.
-pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<PaymentPlan, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, id: Id) -> Result<PaymentPlan, ContractError> {
     let (kind, whose) = lists::side(&person::caller(context)?);
     let is_party = context.bytes(&keys::payment_plan_of(kind, &whose, &id))?.is_some();
     let found = current(context, &id)?.filter(|_| is_party);
@@ -114,7 +110,7 @@ pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<PaymentPlan, Cont
 }
 
 /// `PaymentPlans(after, limit)`.
-pub(super) fn list(
+pub(crate) fn list(
     context: &mut Context<'_>,
     after: String,
     limit: u32,
@@ -131,7 +127,7 @@ pub(super) fn list(
 }
 
 /// `InstalmentCredit(planId)`.
-pub(super) fn credit(context: &mut Context<'_>, id: Id) -> Result<InstalmentCredit, ContractError> {
+pub(crate) fn credit(context: &mut Context<'_>, id: Id) -> Result<InstalmentCredit, ContractError> {
     let plan = get(context, id)?;
     let total = total_due(context, &plan)?;
     let kept = paid(&plan).saturating_sub(refunded(context, &plan)?);

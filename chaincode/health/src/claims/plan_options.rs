@@ -98,7 +98,7 @@ pub(super) fn of_clerk(
 }
 
 /// `PlanDetails(planId)`: for its insurer, its members, and any practitioner who was given the id.
-pub(super) fn details(context: &mut Context<'_>, id: Id) -> Result<PlanDetails, ContractError> {
+pub(crate) fn details(context: &mut Context<'_>, id: Id) -> Result<PlanDetails, ContractError> {
     let caller = person::caller(context)?;
     let (plan, options) = load(context, &id)?;
     let may_read = match caller.role {

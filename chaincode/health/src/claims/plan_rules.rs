@@ -46,7 +46,7 @@ pub(super) fn exist(context: &mut Context<'_>, plan: &Id) -> Result<bool, Contra
 }
 
 /// `SetPrices(planId)`.
-pub(super) fn set_prices(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn set_prices(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let clerk = person::caller(context)?;
     let (plan, _) = plan_options::of_clerk(context, &clerk, &id)?;
     let salt = schedule(context, &plan)?.salt;

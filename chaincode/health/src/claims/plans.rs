@@ -83,7 +83,7 @@ json_object! {
 }
 
 /// `RegisterPlan(plan, options)`.
-pub(super) fn register(
+pub(crate) fn register(
     context: &mut Context<'_>,
     new: NewPlan,
     options: Option<PlanOptions>,
@@ -131,7 +131,7 @@ pub(super) fn register(
 }
 
 /// `Enroll(enrolment)`: nothing is told of the member by it, and nothing is claimed without their consent.
-pub(super) fn enroll(
+pub(crate) fn enroll(
     context: &mut Context<'_>,
     new: NewEnrolment,
 ) -> Result<Enrolment, ContractError> {
@@ -158,7 +158,7 @@ pub(super) fn enroll(
 }
 
 /// `CheckEligibility(enrolmentId)`: for the member, their insurer, and any practitioner to whom one of them gave the id.
-pub(super) fn check_eligibility(
+pub(crate) fn check_eligibility(
     context: &mut Context<'_>,
     id: Id,
 ) -> Result<Eligibility, ContractError> {
@@ -184,7 +184,7 @@ pub(super) fn check_eligibility(
 }
 
 /// `PriorAuth(authorisation)`.
-pub(super) fn prior_auth(
+pub(crate) fn prior_auth(
     context: &mut Context<'_>,
     new: NewAuthorisation,
 ) -> Result<Authorisation, ContractError> {
@@ -213,7 +213,7 @@ pub(super) fn prior_auth(
 }
 
 /// `Authorisation(authorisationId)`.
-pub(super) fn authorisation(
+pub(crate) fn authorisation(
     context: &mut Context<'_>,
     id: Id,
 ) -> Result<Authorisation, ContractError> {

@@ -21,13 +21,13 @@ use crate::{
 };
 
 /// `ClaimEntry(claimId)`.
-pub(super) fn entry(context: &mut Context<'_>, id: Id) -> Result<ClaimEntry, ContractError> {
+pub(crate) fn entry(context: &mut Context<'_>, id: Id) -> Result<ClaimEntry, ContractError> {
     let caller = person::caller(context)?;
     Header::for_party(context, &caller, &id)?.entry(context)
 }
 
 /// `Claims(after, limit, filter)`. An insurer's queues are indexes, so settled claims cost nothing.
-pub(super) fn list(
+pub(crate) fn list(
     context: &mut Context<'_>,
     after: String,
     limit: u32,
@@ -54,7 +54,7 @@ pub(super) fn list(
 }
 
 /// `FindClaims()`.
-pub(super) fn find(context: &mut Context<'_>) -> Result<Vec<ClaimEntry>, ContractError> {
+pub(crate) fn find(context: &mut Context<'_>) -> Result<Vec<ClaimEntry>, ContractError> {
     let caller = person::caller(context)?;
     let number: String = opening::plain(context, "number")?;
     text::check_name(&number, "/number")?;

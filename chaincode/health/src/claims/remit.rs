@@ -43,7 +43,7 @@ json_object! {
 ///
 /// Of a claim that was paid before an appeal only the rest is paid; what was paid too much is not taken back here, and counts
 /// against every later decision.
-pub(super) fn remit(
+pub(crate) fn remit(
     context: &mut Context<'_>,
     new: NewRemittance,
 ) -> Result<Remittance, ContractError> {
@@ -94,7 +94,7 @@ pub(super) fn remit(
 }
 
 /// `Remittance(remittanceId)`.
-pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Remittance, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, id: Id) -> Result<Remittance, ContractError> {
     let caller = person::caller(context)?;
     let found: Option<Remittance> = context.get(&keys::remittance(&id))?;
     let found = found.filter(|it| it.insurer == caller.msp || it.practitioner == caller.id);

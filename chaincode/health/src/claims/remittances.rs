@@ -21,7 +21,7 @@ use crate::{
 };
 
 /// `Remittances(after, limit)`.
-pub(super) fn list(
+pub(crate) fn list(
     context: &mut Context<'_>,
     after: String,
     limit: u32,
@@ -33,7 +33,7 @@ pub(super) fn list(
 }
 
 /// `RemittanceAdvice(remittanceId)`.
-pub(super) fn advice(context: &mut Context<'_>, id: Id) -> Result<RemittanceAdvice, ContractError> {
+pub(crate) fn advice(context: &mut Context<'_>, id: Id) -> Result<RemittanceAdvice, ContractError> {
     let caller = person::caller(context)?;
     let details = find(context, &caller, &id)?
         .ok_or_else(|| error::ABSENT.because("no such remittance of the caller"))?;
@@ -54,7 +54,7 @@ pub(super) fn advice(context: &mut Context<'_>, id: Id) -> Result<RemittanceAdvi
 }
 
 /// `RemittedServices(remittanceId)`. It lacks the claims that no key opens, or that an earlier version paid.
-pub(super) fn services(
+pub(crate) fn services(
     context: &mut Context<'_>,
     id: Id,
 ) -> Result<Vec<RemittedServices>, ContractError> {

@@ -39,7 +39,7 @@ struct Replay {
 }
 
 /// `Replay(patientId, planId, currency)`.
-pub(super) fn replay(
+pub(crate) fn replay(
     context: &mut Context<'_>,
     patient: Id,
     plan: Id,

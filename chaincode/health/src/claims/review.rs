@@ -22,7 +22,7 @@ use crate::{
 const STEP_MAX: usize = 100;
 
 /// `Reviews(after, limit)`.
-pub(super) fn list(
+pub(crate) fn list(
     context: &mut Context<'_>,
     after: String,
     limit: u32,
@@ -43,7 +43,7 @@ pub(super) fn list(
 }
 
 /// `Review(patientId)`. A claim that is not adopted is checked by `Adopt` instead.
-pub(super) fn review(
+pub(crate) fn review(
     context: &mut Context<'_>,
     patient: Id,
 ) -> Result<ReviewProgress, ContractError> {

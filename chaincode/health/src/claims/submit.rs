@@ -101,13 +101,13 @@ struct Sound {
 /// `CheckClaim(claim)`: whether `Submit` would take a claim, of which the record need not be stored yet; transient as there.
 ///
 /// So a claim that is refused leaves nothing in the patient's chart.
-pub(super) fn check(context: &mut Context<'_>, new: NewClaim) -> Result<(), ContractError> {
+pub(crate) fn check(context: &mut Context<'_>, new: NewClaim) -> Result<(), ContractError> {
     let Sound { practitioner, enrolment, lines, .. } = sound(context, &new, true)?;
     unclaimed(context, &new.id, &enrolment, &practitioner, &lines).map(drop)
 }
 
 /// `Submit(claim)`; transient `claim` and `member`.
-pub(super) fn submit(context: &mut Context<'_>, new: NewClaim) -> Result<Claim, ContractError> {
+pub(crate) fn submit(context: &mut Context<'_>, new: NewClaim) -> Result<Claim, ContractError> {
     let Sound { practitioner, patient, enrolment, lines, flags } = sound(context, &new, false)?;
     mark_services(context, &new.id, &enrolment, &practitioner, &lines)?;
     let claim = Claim { flags, ..new.into_claim(&enrolment, &practitioner, context.now()) };
@@ -141,7 +141,7 @@ fn sound(
 }
 
 /// `Appeal(appeal)`; transient `claim` and `member` with corrected lines.
-pub(super) fn appeal(context: &mut Context<'_>, new: NewAppeal) -> Result<Claim, ContractError> {
+pub(crate) fn appeal(context: &mut Context<'_>, new: NewAppeal) -> Result<Claim, ContractError> {
     let caller = person::caller(context)?;
     let absent = || error::ABSENT.because("no such claim of the caller");
     let mut header = Header::for_party(context, &caller, &new.claim)?;

@@ -36,7 +36,7 @@ json_object! {
 }
 
 /// `Amend(amendment)`: refused for a grant that has ended; what was passed on and is no longer covered ends.
-pub(super) fn amend(
+pub(crate) fn amend(
     context: &mut Context<'_>,
     amendment: Amendment,
 ) -> Result<Grant, ContractError> {

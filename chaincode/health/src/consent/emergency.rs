@@ -127,7 +127,7 @@ json_object! {
 }
 
 /// `SetEmergency(preset)`.
-pub(super) fn set(
+pub(crate) fn set(
     context: &mut Context<'_>,
     preset: EmergencyPreset,
 ) -> Result<EmergencyPreset, ContractError> {
@@ -153,7 +153,7 @@ pub(super) fn set(
 }
 
 /// `BreakGlass(emergency)`: answers the grant, which `records:Open` then goes by.
-pub(super) fn break_glass(
+pub(crate) fn break_glass(
     context: &mut Context<'_>,
     new: NewEmergency,
 ) -> Result<Grant, ContractError> {
@@ -192,7 +192,7 @@ pub(super) fn break_glass(
 }
 
 /// `ReviewBreakGlass(emergencyId, outcome)`.
-pub(super) fn review(
+pub(crate) fn review(
     context: &mut Context<'_>,
     id: Id,
     outcome: Outcome,
@@ -225,7 +225,7 @@ pub(super) fn review(
 }
 
 /// `GetEmergency(emergencyId)`: for its patient, its practitioner and whoever may review it.
-pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Emergency, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, id: Id) -> Result<Emergency, ContractError> {
     let caller = person::caller(context)?;
     let emergency = found(context, &id)?;
     let concerned = [&emergency.patient, &emergency.by].contains(&&caller.id);
@@ -236,7 +236,7 @@ pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Emergency, Contra
 }
 
 /// `Overdue(subjectId)`: the uses of a practitioner that nobody reviewed in time, by id.
-pub(super) fn overdue(context: &mut Context<'_>, id: Id) -> Result<Vec<Id>, ContractError> {
+pub(crate) fn overdue(context: &mut Context<'_>, id: Id) -> Result<Vec<Id>, ContractError> {
     let now = context.now();
     let listed = page::index(context, "emopen", &[id.as_str()], "", OPEN_MAX)?;
     let mut late = Vec::new();
@@ -250,7 +250,7 @@ pub(super) fn overdue(context: &mut Context<'_>, id: Id) -> Result<Vec<Id>, Cont
 }
 
 /// `AwaitingReview(after, limit)`: those that the caller may review. A records officer also sees all of their hospital's patients'.
-pub(super) fn awaiting_review(
+pub(crate) fn awaiting_review(
     context: &mut Context<'_>,
     after: String,
     limit: u32,
@@ -266,7 +266,7 @@ pub(super) fn awaiting_review(
 }
 
 /// `EmergencyUses(subjectId)`: each channel enforces [`PER_DAY_MAX`] alone, so reviewers add up the uses of all channels.
-pub(super) fn uses(context: &mut Context<'_>, id: Id) -> Result<Vec<i64>, ContractError> {
+pub(crate) fn uses(context: &mut Context<'_>, id: Id) -> Result<Vec<i64>, ContractError> {
     const LISTED_DAYS: i64 = 7;
     person::caller(context)?;
     let since = context.now().saturating_sub(LISTED_DAYS * DAY);

@@ -1,6 +1,6 @@
 //! Ending access: all of a person's, or a circle's grant from the main channel; and keeping a guardian's grant (decision 40).
 
-use carecord_chaincode::{Context, Contract, ContractError, Function, codes, json_object};
+use carecord_chaincode::{Context, ContractError, json_object};
 use carecord_proto::hash::sha256;
 
 use crate::{
@@ -14,7 +14,7 @@ use crate::{
         inherited::{self, AccessEnd},
         keys, lookup, passed, resuming,
     },
-    error::{ABSENT, DUPLICATE, GUARDIAN, LIMIT, ORG, PERSON, STATE, TAKEN},
+    error::{ABSENT, STATE},
     identity::guardian::limits,
     ids::Id,
     model::Subject,
@@ -22,7 +22,6 @@ use crate::{
     vocabulary::{Effect, Purpose, Role},
 };
 
-const PATIENT: &[&str] = &["patient"];
 const ID_DOMAIN: &[u8] = b"carecord-end-access-v1";
 
 json_object! {
@@ -35,63 +34,17 @@ json_object! {
     }
 }
 
-/// Adds the functions.
-pub(super) fn declare(contract: Contract) -> Contract {
-    contract
-        .function(
-            Function::submit(
-                "EndAccess",
-                "revokes all of the caller's permits to a person, and their right to write. On the main channel it also applies to the circles",
-                &["subjectId"],
-                end_access,
-            )
-            .roles(PATIENT)
-            .errors(&[DUPLICATE, PERSON, ABSENT, STATE, TAKEN, LIMIT, GUARDIAN, codes::VALUE])
-            .events(&[CONSENT_REVOKED]),
-        )
-        .function(
-            Function::submit(
-                "EndAccessFor",
-                "ends a person's access for a suspended patient, as an administrator of the patient's hospital",
-                &["patientId", "subjectId"],
-                end_access_for,
-            )
-            .roles(&["hospital-admin"])
-            .errors(&[DUPLICATE, ORG, ABSENT, STATE, TAKEN, LIMIT, codes::VALUE])
-            .events(&[CONSENT_REVOKED]),
-        )
-        .function(
-            Function::submit(
-                "RevokeInCircles",
-                "revokes, on the main channel, a permit that the caller gave in a circle, even while the insurer's peer is down",
-                &["grantId"],
-                revoke_in_circles,
-            )
-            .roles(PATIENT)
-            .errors(&[PERSON, STATE])
-            .events(&[CONSENT_REVOKED]),
-        )
-        .function(
-            Function::submit(
-                "Keep",
-                "makes a guardian's permit the caller's own, so that it outlasts the guardianship",
-                &["grantId"],
-                keep,
-            )
-            .roles(PATIENT)
-            .errors(&[PERSON, ABSENT, STATE])
-            .events(&[CONSENT_AMENDED]),
-        )
-}
-
 /// `EndAccess(subjectId)`: idempotent.
-fn end_access(context: &mut Context<'_>, subject: Id) -> Result<EndedAccess, ContractError> {
+pub(crate) fn end_access(
+    context: &mut Context<'_>,
+    subject: Id,
+) -> Result<EndedAccess, ContractError> {
     let patient = person::caller(context)?;
     shut_out(context, &patient, &patient, &subject)
 }
 
 /// `EndAccessFor(patientId, subjectId)`: a suspended patient's key may be stolen, so her hospital acts in her place.
-fn end_access_for(
+pub(crate) fn end_access_for(
     context: &mut Context<'_>,
     patient: Id,
     subject: Id,
@@ -193,7 +146,7 @@ fn deny(
 }
 
 /// `RevokeInCircles(grantId)`: the main channel cannot tell whether a circle has such a grant.
-fn revoke_in_circles(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn revoke_in_circles(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let patient = person::caller(context)?;
     if circle::parent(context.channel_id()).is_some() {
         return Err(STATE.because("this is a circle: call consent:Revoke here"));
@@ -208,7 +161,7 @@ fn revoke_in_circles(context: &mut Context<'_>, id: Id) -> Result<(), ContractEr
 }
 
 /// `Keep(grantId)`: guardians cannot call it in a ward's name.
-fn keep(context: &mut Context<'_>, id: Id) -> Result<Grant, ContractError> {
+pub(crate) fn keep(context: &mut Context<'_>, id: Id) -> Result<Grant, ContractError> {
     let patient = person::caller(context)?;
     let found = passed::find(context, &id)?.filter(|(_, grant)| grant.patient == patient.id);
     let (_, grant) = found.ok_or_else(|| ABSENT.because("no such grant of the caller"))?;

@@ -42,7 +42,7 @@ json_object! {
 }
 
 /// `Grant(grant)`.
-pub(super) fn grant(context: &mut Context<'_>, new: NewGrant) -> Result<Grant, ContractError> {
+pub(crate) fn grant(context: &mut Context<'_>, new: NewGrant) -> Result<Grant, ContractError> {
     let patient = person::caller(context)?;
     give(context, &patient, new)
 }
@@ -107,7 +107,7 @@ pub(crate) fn reserve(
 }
 
 /// `Revoke(grantId)`.
-pub(super) fn revoke(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn revoke(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let patient = person::caller(context)?;
     end(context, &patient, &id)
 }
@@ -133,7 +133,7 @@ pub(crate) fn end(
 }
 
 /// `Check(recordId, purpose)`.
-pub(super) fn check(
+pub(crate) fn check(
     context: &mut Context<'_>,
     id: Id,
     purpose: Purpose,
@@ -147,14 +147,14 @@ pub(super) fn check(
 }
 
 /// `MayMessage(patientId)`: practising at the patient's home is not enough to write to her.
-pub(super) fn may_message(context: &mut Context<'_>, patient: Id) -> Result<Answer, ContractError> {
+pub(crate) fn may_message(context: &mut Context<'_>, patient: Id) -> Result<Answer, ContractError> {
     let author = person::caller(context)?;
     let is_permitted = writing::permitting(context, &author, &patient)?.is_some();
     Ok(Answer { decision: if is_permitted { Decision::Permit } else { Decision::Deny } })
 }
 
 /// `Explain(recordId, subjectId, verb, purpose)`.
-pub(super) fn explain(
+pub(crate) fn explain(
     context: &mut Context<'_>,
     id: Id,
     subject: Id,

@@ -36,7 +36,7 @@ json_object! {
 }
 
 /// `Link(groupId, subjectId)`.
-pub(super) fn link(context: &mut Context<'_>, group: Id, subject: Id) -> Result<(), ContractError> {
+pub(crate) fn link(context: &mut Context<'_>, group: Id, subject: Id) -> Result<(), ContractError> {
     let patient = person::caller(context)?;
     if person::find(context, &subject)?.is_none() {
         return Err(error::ABSENT.because("no such person").at("/subjectId"));
@@ -61,7 +61,7 @@ pub(super) fn link(context: &mut Context<'_>, group: Id, subject: Id) -> Result<
 }
 
 /// `Unlink(groupId, subjectId)`.
-pub(super) fn unlink(
+pub(crate) fn unlink(
     context: &mut Context<'_>,
     group: Id,
     subject: Id,
@@ -99,7 +99,7 @@ pub(super) fn end_referrals(
 }
 
 /// `ListLinks(after, limit)`.
-pub(super) fn list(
+pub(crate) fn list(
     context: &mut Context<'_>,
     after: String,
     limit: u32,

@@ -34,7 +34,7 @@ json_object! {
 ///
 /// A hospital may hand in as a claim what it wrote without a tag, and has no key to it by then. So insurers whom the patient
 /// lets read for payment are among them; no vault releases the key before there is a claim.
-pub(super) fn recipients(
+pub(crate) fn recipients(
     context: &mut Context<'_>,
     patient: Id,
     tags: Vec<Id>,
@@ -67,7 +67,7 @@ fn new_record(
 
 /// `RecipientsOf(recordId)`: the same of a record that is there, for its owner and its author. Hidden or not makes no
 /// difference: it may be shown again.
-pub(super) fn recipients_of(
+pub(crate) fn recipients_of(
     context: &mut Context<'_>,
     id: Id,
 ) -> Result<Vec<Recipient>, ContractError> {
@@ -79,7 +79,7 @@ pub(super) fn recipients_of(
 }
 
 /// `Custodians(recordId)`.
-pub(super) fn custodians(
+pub(crate) fn custodians(
     context: &mut Context<'_>,
     id: Id,
 ) -> Result<Vec<Custodian>, ContractError> {
@@ -88,7 +88,7 @@ pub(super) fn custodians(
 }
 
 /// `CustodiansFor(patientId, tags, recordId)`. The ledger chooses the keepers, because a gateway that chose them could collect two shares.
-pub(super) fn custodians_for(
+pub(crate) fn custodians_for(
     context: &mut Context<'_>,
     patient: Id,
     tags: Vec<Id>,
@@ -199,7 +199,7 @@ pub(crate) fn reads(
 }
 
 /// `ListMine(after, limit)`: those that were put aside come last.
-pub(super) fn mine(
+pub(crate) fn mine(
     context: &mut Context<'_>,
     after: String,
     limit: u32,
@@ -223,7 +223,7 @@ pub(super) fn mine(
 }
 
 /// `ListForMe(after, limit)`.
-pub(super) fn for_me(
+pub(crate) fn for_me(
     context: &mut Context<'_>,
     after: String,
     limit: u32,

@@ -84,7 +84,7 @@ json_object! {
 }
 
 /// `Refer(referral)`.
-pub(super) fn refer(
+pub(crate) fn refer(
     context: &mut Context<'_>,
     new: NewReferral,
 ) -> Result<Referral, ContractError> {
@@ -118,7 +118,7 @@ pub(super) fn refer(
 }
 
 /// `AcceptReferral(referralId)`: whether the sender may still pass it on is asked again.
-pub(super) fn accept(context: &mut Context<'_>, id: Id) -> Result<Grant, ContractError> {
+pub(crate) fn accept(context: &mut Context<'_>, id: Id) -> Result<Grant, ContractError> {
     let caller = person::caller(context)?;
     let mut referral = of_side(context, &caller, &id)?;
     if referral.to != caller.id {
@@ -150,7 +150,7 @@ pub(super) fn accept(context: &mut Context<'_>, id: Id) -> Result<Grant, Contrac
 }
 
 /// `EndReferral(referralId)`: by either side, before or after it was accepted.
-pub(super) fn end(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn end(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let caller = person::caller(context)?;
     let mut referral = of_side(context, &caller, &id)?;
     let patient = person::find(context, &referral.grant.patient)?.ok_or_else(absent)?;
@@ -174,7 +174,7 @@ pub(super) fn end(context: &mut Context<'_>, id: Id) -> Result<(), ContractError
 }
 
 /// `GetReferral(referralId)`: one whose grant was revoked is reported as ended. Its grant has `revoked` unless a side ended it.
-pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Referral, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, id: Id) -> Result<Referral, ContractError> {
     let caller = person::caller(context)?;
     let mut referral = of_side(context, &caller, &id)?;
     let revoked = passed::find(context, &id)?.and_then(|(_, grant)| grant.revoked);
@@ -187,7 +187,7 @@ pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Referral, Contrac
 /// `ListReferrals(after, limit)`: those to the caller. The answered ones come first, by the time of their offer.
 ///
 /// A dot and a time of 20 digits is therefore a bookmark that skips older answered referrals, and no offer.
-pub(super) fn list(
+pub(crate) fn list(
     context: &mut Context<'_>,
     after: String,
     limit: u32,

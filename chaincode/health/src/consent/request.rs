@@ -46,7 +46,7 @@ json_object! {
 }
 
 /// `Request(request)`: answers the grant that would come of it.
-pub(super) fn request(context: &mut Context<'_>, new: NewRequest) -> Result<Grant, ContractError> {
+pub(crate) fn request(context: &mut Context<'_>, new: NewRequest) -> Result<Grant, ContractError> {
     let caller = person::caller(context)?;
     let absent = || error::ABSENT.because("no such patient").at("/request/patient");
     let patient = person::patient(context, &new.patient)?.ok_or_else(absent)?;
@@ -77,7 +77,7 @@ pub(super) fn request(context: &mut Context<'_>, new: NewRequest) -> Result<Gran
 }
 
 /// `RequestOnce(request)`: answers the caller's open request instead, if that has the same terms.
-pub(super) fn request_once(
+pub(crate) fn request_once(
     context: &mut Context<'_>,
     new: NewRequest,
 ) -> Result<Grant, ContractError> {
@@ -136,7 +136,7 @@ fn repeats(asked: Grant, earlier: &Grant) -> bool {
 }
 
 /// `Approve(requestId)`.
-pub(super) fn approve(context: &mut Context<'_>, id: Id) -> Result<Grant, ContractError> {
+pub(crate) fn approve(context: &mut Context<'_>, id: Id) -> Result<Grant, ContractError> {
     let patient = person::caller(context)?;
     let mut grant = take(context, &patient, &id)?;
     if context.now() >= grant.until {
@@ -153,7 +153,7 @@ pub(super) fn approve(context: &mut Context<'_>, id: Id) -> Result<Grant, Contra
 }
 
 /// `Reject(requestId)`.
-pub(super) fn reject(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn reject(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let patient = person::caller(context)?;
     take(context, &patient, &id)?;
     audit::record(context, &patient, Act::Reject, &id, Some(&patient))?;
@@ -162,7 +162,7 @@ pub(super) fn reject(context: &mut Context<'_>, id: Id) -> Result<(), ContractEr
 }
 
 /// `ListRequests(after, limit)`: what the calling patient is asked for.
-pub(super) fn list(
+pub(crate) fn list(
     context: &mut Context<'_>,
     after: String,
     limit: u32,

@@ -3,14 +3,14 @@
 //! A grant and the consent epoch cannot change without the home organisation. This revocation therefore writes new keys, which need
 //! only the chaincode's endorsement policy. Removing them again needs the home organisation.
 
-use carecord_chaincode::{Context, Contract, ContractError, Function};
+use carecord_chaincode::{Context, ContractError};
 
 use crate::{
     audit::{self, Act},
     circle,
     common_events::{CONSENT_REVOKED, ConsentChange},
     consent::{grant::Grant, keys, lookup, passed},
-    error::{ABSENT, LIMIT, PERSON, STATE},
+    error::{ABSENT, LIMIT, STATE},
     identity::guardian::limits,
     ids::Id,
     model::Subject,
@@ -21,23 +21,8 @@ use crate::{
 /// Most revocations of this kind for one patient. Every decision about that patient reads one key for each.
 const REVOCATIONS_MAX: u64 = 1_000;
 
-/// Adds the function.
-pub(super) fn declare(contract: Contract) -> Contract {
-    contract.function(
-        Function::submit(
-            "RevokeWithoutHome",
-            "revokes one of the caller's permits through other members, while all peers of the caller's organisation are down",
-            &["grantId"],
-            revoke,
-        )
-        .roles(&["patient"])
-        .errors(&[PERSON, ABSENT, STATE, LIMIT])
-        .events(&[CONSENT_REVOKED]),
-    )
-}
-
 /// `RevokeWithoutHome(grantId)`: idempotent.
-fn revoke(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn revoke(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let patient = person::caller(context)?;
     let found = passed::find(context, &id)?.filter(|(_, grant)| grant.patient == patient.id);
     let (_, grant) = found.ok_or_else(|| ABSENT.because("no such grant of the caller"))?;

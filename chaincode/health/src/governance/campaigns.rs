@@ -114,7 +114,7 @@ json_object! {
 }
 
 /// `StartCampaign(campaign)`.
-pub(super) fn start(
+pub(crate) fn start(
     context: &mut Context<'_>,
     new: NewCampaign,
 ) -> Result<Campaign, ContractError> {
@@ -168,7 +168,7 @@ fn check(now: i64, new: &NewCampaign) -> Result<(), ContractError> {
 }
 
 /// `AttestGoal(attestation)`: once for a patient.
-pub(super) fn attest(
+pub(crate) fn attest(
     context: &mut Context<'_>,
     new: NewAttestation,
 ) -> Result<Attestation, ContractError> {
@@ -206,7 +206,7 @@ pub(super) fn attest(
 }
 
 /// `ClaimReward(campaignId)`: by the patient, once.
-pub(super) fn claim(context: &mut Context<'_>, id: Id) -> Result<Attestation, ContractError> {
+pub(crate) fn claim(context: &mut Context<'_>, id: Id) -> Result<Attestation, ContractError> {
     let patient = person::caller(context)?;
     let campaign = running(context, &id)?;
     let key = goal(&campaign, &patient.id);
@@ -228,7 +228,7 @@ pub(super) fn claim(context: &mut Context<'_>, id: Id) -> Result<Attestation, Co
 }
 
 /// `EndCampaign(campaignId)`: by the funder, when nobody can claim any more.
-pub(super) fn end(context: &mut Context<'_>, id: Id) -> Result<Campaign, ContractError> {
+pub(crate) fn end(context: &mut Context<'_>, id: Id) -> Result<Campaign, ContractError> {
     let funder = person::caller(context)?;
     let mut campaign = find(context, &id)?;
     if campaign.funder != funder.id {
@@ -251,7 +251,7 @@ pub(super) fn end(context: &mut Context<'_>, id: Id) -> Result<Campaign, Contrac
 }
 
 /// `Campaign(campaignId)`.
-pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Campaign, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, id: Id) -> Result<Campaign, ContractError> {
     find(context, &id)
 }
 

@@ -50,7 +50,7 @@ json_object! {
 }
 
 /// `Permissions(after, limit)`: of the caller. A page can have fewer entries than asked for, since ended ones are left out.
-pub(super) fn permissions(
+pub(crate) fn permissions(
     context: &mut Context<'_>,
     after: String,
     limit: u32,

@@ -89,7 +89,7 @@ impl RetentionPolicy {
 }
 
 /// `SetRetentionPolicy(policy)`.
-pub(super) fn set(
+pub(crate) fn set(
     context: &mut Context<'_>,
     new: NewRetentionPolicy,
 ) -> Result<Motion, ContractError> {
@@ -116,7 +116,7 @@ pub(super) fn set(
 }
 
 /// `SetSeat(seat)`.
-pub(super) fn seat(context: &mut Context<'_>, seat: Seat) -> Result<Motion, ContractError> {
+pub(crate) fn seat(context: &mut Context<'_>, seat: Seat) -> Result<Motion, ContractError> {
     if context.bytes(&state_keys::identity::org(&seat.org))?.is_none() {
         return Err(error::ABSENT.because("no such organisation").at("/seat/org"));
     }
@@ -131,7 +131,7 @@ pub(super) fn seat(context: &mut Context<'_>, seat: Seat) -> Result<Motion, Cont
 }
 
 /// `GetPolicies(after, limit)`: all that hold or held.
-pub(super) fn list(
+pub(crate) fn list(
     context: &mut Context<'_>,
     after: String,
     limit: u32,

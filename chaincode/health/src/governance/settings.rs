@@ -21,13 +21,13 @@ json_object! {
 }
 
 /// `GetSettings(org)`.
-pub(super) fn get(context: &mut Context<'_>, org: MspId) -> Result<OrgSettings, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, org: MspId) -> Result<OrgSettings, ContractError> {
     let (revision, file_hash) = context.get::<(u32, Commitment)>(&keys::revision(&org))?.unzip();
     Ok(OrgSettings { jurisdiction: context.get(&keys::seat(&org))?, revision, file_hash })
 }
 
 /// `SetRevision(revision, fileHash)`: for the caller's own organisation.
-pub(super) fn set_revision(
+pub(crate) fn set_revision(
     context: &mut Context<'_>,
     revision: u32,
     file_hash: Commitment,

@@ -34,7 +34,7 @@ impl HomeNotice {
 const TOPICS: [&str; 3] = [HomeNotice::ORDERER, HomeNotice::GENESIS, HomeNotice::SIGNATURES];
 
 /// `Post(hospital, topic, text)`.
-pub(super) fn post(
+pub(crate) fn post(
     context: &mut Context<'_>,
     hospital: MspId,
     topic: String,
@@ -56,7 +56,7 @@ pub(super) fn post(
 }
 
 /// `Notices(hospital)`.
-pub(super) fn list(
+pub(crate) fn list(
     context: &mut Context<'_>,
     hospital: MspId,
 ) -> Result<Vec<HomeNotice>, ContractError> {

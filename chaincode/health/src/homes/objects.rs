@@ -6,8 +6,25 @@ use carecord_chaincode::{
 };
 use sha2::{Digest, Sha256};
 
-use super::routes::OBJECTS;
 use crate::{error, store::build};
+
+/// Each kind of object, with the state tables whose first attribute is its id.
+pub(crate) const OBJECTS: &[(&str, &[&str])] = &[
+    ("record", &["record", "erased"]),
+    ("grant", &["grantref"]),
+    ("referral", &["referral"]),
+    ("emergency", &["emergency"]),
+    ("transaction", &["audit"]),
+    ("mandate", &["mandate"]),
+    ("slot", &["apslot"]),
+    ("request", &["aprequest"]),
+    ("match", &["apmatch"]),
+    ("batch", &["apbatch"]),
+    ("link", &["link"]),
+    ("device", &["tllink"]),
+    ("rule", &["tlrule"]),
+    ("alert", &["tlalert"]),
+];
 
 /// The hex digits of an id that a probe shows.
 const PREFIX_DIGITS: usize = 8;
@@ -34,7 +51,7 @@ impl Probe {
 }
 
 /// `Find(kind, prefix, digest)`.
-pub(super) fn find(
+pub(crate) fn find(
     context: &mut Context<'_>,
     kind: String,
     prefix: String,

@@ -12,7 +12,7 @@ use crate::{
 };
 
 /// `Agree(hospital, witnesses)`: idempotent. The hospital can name other witnesses until the channel exists.
-pub(super) fn agree(
+pub(crate) fn agree(
     context: &mut Context<'_>,
     hospital: MspId,
     mut witnesses: Vec<MspId>,
@@ -74,7 +74,7 @@ pub(super) fn not_proposed() -> ContractError {
 }
 
 /// `RegisterPatient(subjectId, keyHash)`.
-pub(super) fn register_patient(
+pub(crate) fn register_patient(
     context: &mut Context<'_>,
     id: Id,
     key_hash: KeyHash,
@@ -111,12 +111,12 @@ fn prepare(context: &mut Context<'_>, hospital: &MspId, id: &Id) -> Result<(), C
 }
 
 /// `List()`.
-pub(super) fn list(context: &mut Context<'_>) -> Result<Vec<Home>, ContractError> {
+pub(crate) fn list(context: &mut Context<'_>) -> Result<Vec<Home>, ContractError> {
     Ok(list_all(context)?.into_iter().filter(Home::is_open).collect())
 }
 
 /// `ListAll()`.
-pub(super) fn list_all(context: &mut Context<'_>) -> Result<Vec<Home>, ContractError> {
+pub(crate) fn list_all(context: &mut Context<'_>) -> Result<Vec<Home>, ContractError> {
     let mut homes = Vec::new();
     for channel in page::whole(context, "home", &[])?.into_iter().flatten() {
         homes.extend(context.get::<Home>(&Home::key(&channel))?);
@@ -125,7 +125,7 @@ pub(super) fn list_all(context: &mut Context<'_>) -> Result<Vec<Home>, ContractE
 }
 
 /// `Residents(hospital, after)`: a page can be empty although more follow.
-pub(super) fn residents(
+pub(crate) fn residents(
     context: &mut Context<'_>,
     hospital: MspId,
     after: String,
@@ -143,7 +143,7 @@ pub(super) fn residents(
 }
 
 /// `ChannelOf(patientId)`: the main channel for every id that has no home channel.
-pub(super) fn channel_of(context: &mut Context<'_>, patient: Id) -> Result<String, ContractError> {
+pub(crate) fn channel_of(context: &mut Context<'_>, patient: Id) -> Result<String, ContractError> {
     let home = context.get(&home_of_key(&patient))?;
     Ok(home.unwrap_or_else(|| main_channel(context).to_owned()))
 }

@@ -18,7 +18,7 @@ use crate::{
 /// `ReplaceWitness(hospital, old, new)`: idempotent. The hospital withdraws a proposal by naming the same organisation twice.
 ///
 /// The witness that stays must agree too. Otherwise a hospital could give a second key share to an organisation of its choice.
-pub(super) fn replace(
+pub(crate) fn replace(
     context: &mut Context<'_>,
     hospital: MspId,
     old: MspId,
@@ -72,7 +72,7 @@ fn propose(home: &Home, old: MspId, new: MspId) -> Result<WitnessReplacement, Co
 }
 
 /// `FinishReplacement(hospital, missing)`: idempotent.
-pub(super) fn finish(
+pub(crate) fn finish(
     context: &mut Context<'_>,
     hospital: MspId,
     missing: u64,

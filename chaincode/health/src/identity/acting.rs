@@ -1,7 +1,7 @@
 //! Acting for a ward: a function of the patient's runs with the ward in the caller's place.
 //!
-//! The relation on the ledger says for whom somebody may call, never an argument alone. What a guardian reaches is a
-//! closed list; hiding records, groups, keys and money are not on it. What they grant stays within the guardianship:
+//! The relation on the ledger says for whom somebody may call, never an argument alone. A guardian reaches only the functions
+//! that declare a power; hiding records, groups, keys and money declare none. What they grant stays within the guardianship:
 //! its period, its records, and nobody who reads for a patient's own purpose, so neither the guardian nor a friend keeps
 //! reading after the end.
 
@@ -27,35 +27,14 @@ pub const AGREE_SECONDS: i64 = 7 * 24 * 3600;
 /// Most arguments of a call in a ward's name.
 const ARGUMENTS_MAX: usize = 5;
 
-/// What a guardian may call in the ward's name: with which power, and whether it changes something.
-const FUNCTIONS: &[(Power, &str, bool)] = &[
-    (Power::Consent, "consent:Grant", true),
-    (Power::Consent, "consent:Amend", true),
-    (Power::Consent, "consent:Revoke", true),
-    (Power::Consent, "consent:RevokeInCircles", true),
-    (Power::Consent, "consent:RevokeWithoutHome", true),
-    (Power::Consent, "consent:EndAccess", true),
-    (Power::Consent, "consent:Approve", true),
-    (Power::Consent, "consent:Reject", true),
-    (Power::Consent, "consent:SetEmergency", true),
-    (Power::Consent, "consent:ListMine", false),
-    (Power::Consent, "consent:ListRequests", false),
-    (Power::Appointments, "appointments:Request", true),
-    (Power::Appointments, "appointments:Book", true),
-    (Power::Appointments, "appointments:Amend", true),
-    (Power::Appointments, "appointments:Cancel", true),
-    (Power::Appointments, "appointments:Decline", true),
-    (Power::Appointments, "appointments:Confirm", true),
-    (Power::Appointments, "appointments:CheckIn", true),
-    (Power::Appointments, "appointments:Stop", true),
-    (Power::Appointments, "appointments:NoShow", true),
-    (Power::Appointments, "appointments:ListMine", false),
-    (Power::Appointments, "appointments:ListMatches", false),
-    (Power::Appointments, "appointments:ListVisits", false),
-    (Power::Appointments, "appointments:GetMatch", false),
-    (Power::Appointments, "appointments:DepositTerms", false),
-    (Power::Trail, "audit:ListMine", false),
-];
+/// What a function's declaration says to a guardian who calls it in the ward's name.
+#[derive(Clone, Copy)]
+pub(crate) struct Reach {
+    /// The power that the guardianship must have.
+    pub(crate) power: Power,
+    /// Whether the function changes something.
+    pub(crate) changes: bool,
+}
 
 json_object! {
     /// A call in a ward's name.
@@ -87,32 +66,33 @@ json_object! {
     }
 }
 
-/// `ActFor(patientId, call)`.
-pub(super) fn act_for(
+/// `ActFor(patientId, call)`. `reach` comes from the declaration of the call's function.
+pub(crate) fn act_for(
     context: &mut Context<'_>,
     patient: Id,
     call: WardCall,
+    reach: Option<Reach>,
 ) -> Result<Acted, ContractError> {
     let caller = person::visitor(context)?;
     let guardian = copies::of_caller(context, &patient, &caller.id)?;
-    let known = FUNCTIONS.iter().find(|(_, name, _)| *name == call.function);
-    let allowed = known.filter(|(power, _, _)| guardian.powers.contains(power));
-    let Some((power, function, changes)) = allowed else {
+    let allowed = reach.filter(|reach| guardian.powers.contains(&reach.power));
+    let Some(Reach { power, changes }) = allowed else {
         return Err(error::GUARDIAN.because("the guardianship does not reach this function"));
     };
     if call.args.len() > ARGUMENTS_MAX {
         return Err(error::GUARDIAN.because("no function has so many arguments").at("/call/args"));
     }
+    let function = call.function.as_str();
     let role = Role::Patient.as_str();
     let proxy = Proxy { principal: patient.to_string(), agent: caller.id.to_string(), role };
     let args: Vec<bytes::Bytes> = call.args.into_iter().map(Into::into).collect();
-    if *changes && guardian.jointly && !agreed(context, &guardian, &proxy, function, &args)? {
+    if changes && guardian.jointly && !agreed(context, &guardian, &proxy, function, &args)? {
         log(context, &caller, Step::ProposeForWard, &patient)?;
         return Ok(Acted { done: false, answer: None });
     }
     let answer = context.call_for(proxy, function, &args)?;
     // The functions of `consent` write their own entries.
-    if *changes && *power == Power::Appointments {
+    if changes && power == Power::Appointments {
         log(context, &caller, Step::VisitForWard, &patient)?;
     }
     let answer = String::from_utf8(answer.to_vec());

@@ -37,7 +37,7 @@ json_object! {
 }
 
 /// `ConfirmPatient(patientId, commitment)`: replaces the hospital's earlier confirmation.
-pub(super) fn confirm(
+pub(crate) fn confirm(
     context: &mut Context<'_>,
     patient: Id,
     commitment: Commitment,
@@ -46,7 +46,7 @@ pub(super) fn confirm(
 }
 
 /// `UnconfirmPatient(patientId)`. The entry stays, so that readers also distrust what the hospital's EHR wrote about the account.
-pub(super) fn unconfirm(context: &mut Context<'_>, patient: Id) -> Result<(), ContractError> {
+pub(crate) fn unconfirm(context: &mut Context<'_>, patient: Id) -> Result<(), ContractError> {
     write(context, patient, None)
 }
 
@@ -72,7 +72,7 @@ fn write(
 }
 
 /// `Confirmations(patientIds)`. They reveal where somebody is treated, so other patients are left out.
-pub(super) fn list(
+pub(crate) fn list(
     context: &mut Context<'_>,
     patients: Vec<Id>,
 ) -> Result<Vec<PatientConfirmation>, ContractError> {

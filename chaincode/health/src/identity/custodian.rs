@@ -26,7 +26,7 @@ json_object! {
 }
 
 /// `RegisterCustodian(registration)`: the first key of the caller's organisation, or the next if its vault has a new one.
-pub(super) fn register(
+pub(crate) fn register(
     context: &mut Context<'_>,
     registration: KeyRegistration,
 ) -> Result<EncryptionKey, ContractError> {
@@ -43,7 +43,7 @@ pub(super) fn register(
 }
 
 /// `Custodian(msp)`.
-pub(super) fn get(context: &mut Context<'_>, org: MspId) -> Result<EncryptionKey, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, org: MspId) -> Result<EncryptionKey, ContractError> {
     let key = context.get(&keys::custodian(&org))?;
     key.ok_or_else(|| error::ABSENT.because("the organisation has registered no custodian's key"))
 }

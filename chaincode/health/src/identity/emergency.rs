@@ -36,7 +36,7 @@ impl EmergencyRole {
 }
 
 /// `NameEmergency(subjectId)`; again after it ended.
-pub(super) fn name(context: &mut Context<'_>, id: Id) -> Result<EmergencyRole, ContractError> {
+pub(crate) fn name(context: &mut Context<'_>, id: Id) -> Result<EmergencyRole, ContractError> {
     let org = person::admin_org(context)?;
     let subject = person::find(context, &id)?.filter(|s| s.role == Role::Practitioner && s.active);
     let subject = subject.ok_or_else(|| error::ABSENT.because("no such practitioner"))?;
@@ -60,7 +60,7 @@ pub(super) fn name(context: &mut Context<'_>, id: Id) -> Result<EmergencyRole, C
 }
 
 /// `ApproveEmergency(subjectId)`: never by the organisation that named.
-pub(super) fn approve(context: &mut Context<'_>, id: Id) -> Result<EmergencyRole, ContractError> {
+pub(crate) fn approve(context: &mut Context<'_>, id: Id) -> Result<EmergencyRole, ContractError> {
     let org = person::admin_org(context)?;
     let (key, mut role) = named(context, &id)?;
     if role.org == org.msp {
@@ -77,7 +77,7 @@ pub(super) fn approve(context: &mut Context<'_>, id: Id) -> Result<EmergencyRole
 }
 
 /// `EndEmergency(subjectId)`: by either organisation.
-pub(super) fn end(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn end(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let org = person::admin_org(context)?;
     let (_, role) = named(context, &id)?;
     if role.org != org.msp && role.approved_by.as_ref() != Some(&org.msp) {
@@ -91,7 +91,7 @@ pub(super) fn end(context: &mut Context<'_>, id: Id) -> Result<(), ContractError
 ///
 /// The approving organisation reviews uses at the practitioner's own hospital. It needs no proof, because it may end the
 /// designation anyway. Any other reviewer belongs to the patient's hospital, whose home channel must show the verdict.
-pub(super) fn apply_review(context: &mut Context<'_>, id: Id) -> Result<bool, ContractError> {
+pub(crate) fn apply_review(context: &mut Context<'_>, id: Id) -> Result<bool, ContractError> {
     let reviewer = person::caller(context)?.msp;
     let (key, role) = named(context, &id)?;
     let absent = || error::ABSENT.because("no review on a home channel has ended this designation");
@@ -113,7 +113,7 @@ pub(super) fn apply_review(context: &mut Context<'_>, id: Id) -> Result<bool, Co
 }
 
 /// `Emergency(subjectId)`.
-pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<EmergencyRole, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, id: Id) -> Result<EmergencyRole, ContractError> {
     of(context, &id)?.ok_or_else(|| error::ABSENT.because("nobody named this person"))
 }
 

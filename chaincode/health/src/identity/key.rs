@@ -12,7 +12,7 @@ use crate::{
 };
 
 /// `RegisterKey(registration)`.
-pub(super) fn register(
+pub(crate) fn register(
     context: &mut Context<'_>,
     registration: KeyRegistration,
 ) -> Result<(), ContractError> {
@@ -24,7 +24,7 @@ pub(super) fn register(
 }
 
 /// `RotateKey(registration)`.
-pub(super) fn rotate(
+pub(crate) fn rotate(
     context: &mut Context<'_>,
     registration: KeyRegistration,
 ) -> Result<(), ContractError> {
@@ -101,7 +101,7 @@ pub(crate) fn successor(
 }
 
 /// `RevokeKey(kid)`.
-pub(super) fn revoke(context: &mut Context<'_>, kid: Kid) -> Result<(), ContractError> {
+pub(crate) fn revoke(context: &mut Context<'_>, kid: Kid) -> Result<(), ContractError> {
     let mut subject = person::caller(context)?;
     let now = context.now();
     let absent = || error::ABSENT.because("it is not the caller's current key");
@@ -120,7 +120,7 @@ pub(super) fn revoke(context: &mut Context<'_>, kid: Kid) -> Result<(), Contract
 }
 
 /// `Keys(subjectId)`.
-pub(super) fn chain(
+pub(crate) fn chain(
     context: &mut Context<'_>,
     id: Id,
 ) -> Result<Vec<EncryptionKey>, ContractError> {

@@ -25,7 +25,7 @@ json_object! {
 }
 
 /// `SetContact(patientId, contact)`: in place of an earlier one.
-pub(super) fn set(
+pub(crate) fn set(
     context: &mut Context<'_>,
     id: Id,
     contact: Commitment,
@@ -48,7 +48,7 @@ pub(super) fn set(
 }
 
 /// `Locate(contact)`.
-pub(super) fn locate(
+pub(crate) fn locate(
     context: &mut Context<'_>,
     contact: Commitment,
 ) -> Result<Located, ContractError> {

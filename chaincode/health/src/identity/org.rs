@@ -12,7 +12,7 @@ use crate::{
 };
 
 /// `RegisterOrg(kind)`.
-pub(super) fn register(context: &mut Context<'_>, kind: OrgKind) -> Result<Org, ContractError> {
+pub(crate) fn register(context: &mut Context<'_>, kind: OrgKind) -> Result<Org, ContractError> {
     let msp = person::msp(context)?;
     if context.bytes(&keys::org(&msp))?.is_some() {
         return Err(error::TAKEN.because("the caller's organisation is registered already"));
@@ -27,7 +27,7 @@ pub(super) fn register(context: &mut Context<'_>, kind: OrgKind) -> Result<Org, 
 }
 
 /// `Orgs()`.
-pub(super) fn list(context: &mut Context<'_>) -> Result<Vec<Org>, ContractError> {
+pub(crate) fn list(context: &mut Context<'_>) -> Result<Vec<Org>, ContractError> {
     let mut orgs = Vec::new();
     for msp in all(context)?.msps {
         orgs.extend(context.get::<Org>(&keys::org(&msp))?);

@@ -42,7 +42,7 @@ impl From<Subject> for PublicSubject {
 }
 
 /// `RegisterPatient(subjectId, keyHash)`.
-pub(super) fn register_patient(
+pub(crate) fn register_patient(
     context: &mut Context<'_>,
     id: Id,
     key_hash: KeyHash,
@@ -57,7 +57,7 @@ pub(super) fn register_patient(
 }
 
 /// `RegisterPractitioner(subjectId, keyHash)`.
-pub(super) fn register_practitioner(
+pub(crate) fn register_practitioner(
     context: &mut Context<'_>,
     id: Id,
     key_hash: KeyHash,
@@ -67,7 +67,7 @@ pub(super) fn register_practitioner(
 }
 
 /// `RegisterMember(subjectId, keyHash, role)`.
-pub(super) fn register_member(
+pub(crate) fn register_member(
     context: &mut Context<'_>,
     id: Id,
     key_hash: KeyHash,
@@ -120,12 +120,12 @@ pub(crate) fn register(
 }
 
 /// `Suspend(subjectId)`.
-pub(super) fn suspend(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn suspend(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     set_active(context, id, false)
 }
 
 /// `Reinstate(subjectId)`.
-pub(super) fn reinstate(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn reinstate(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     set_active(context, id, true)
 }
 
@@ -153,7 +153,7 @@ fn set_active(context: &mut Context<'_>, id: Id, active: bool) -> Result<(), Con
 }
 
 /// `UpsertProfile(commitment)`.
-pub(super) fn upsert_profile(
+pub(crate) fn upsert_profile(
     context: &mut Context<'_>,
     commitment: Commitment,
 ) -> Result<(), ContractError> {
@@ -163,12 +163,12 @@ pub(super) fn upsert_profile(
 }
 
 /// `Me()`.
-pub(super) fn me(context: &mut Context<'_>) -> Result<Subject, ContractError> {
+pub(crate) fn me(context: &mut Context<'_>) -> Result<Subject, ContractError> {
     person::caller(context)
 }
 
 /// `Get(subjectId)`.
-pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<PublicSubject, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, id: Id) -> Result<PublicSubject, ContractError> {
     person::find(context, &id)?
         .map(PublicSubject::from)
         .ok_or_else(|| error::ABSENT.because("no such person"))

@@ -12,7 +12,7 @@
 //! Votes and approval are for one new key: who starts again begins at nothing. A suspension ends a recovery under way, so
 //! nobody is kept from their veto. The old key stays registered as replaced, and the new encryption key says so.
 
-pub(super) mod at_home;
+pub(crate) mod at_home;
 
 use carecord_chaincode::{Context, ContractError, codes, json_object};
 
@@ -106,7 +106,7 @@ impl Recovery {
 }
 
 /// `SetRecovery(contacts)`.
-pub(super) fn set(
+pub(crate) fn set(
     context: &mut Context<'_>,
     new: RecoveryContacts,
 ) -> Result<RecoveryContacts, ContractError> {
@@ -142,7 +142,7 @@ pub(super) fn set(
 }
 
 /// `StartRecovery(patientId, keyHash)`: ends one that is under way.
-pub(super) fn start(
+pub(crate) fn start(
     context: &mut Context<'_>,
     id: Id,
     key_hash: KeyHash,
@@ -211,7 +211,7 @@ fn without_former_parents(
 }
 
 /// `VoteRecovery(patientId, keyHash)`.
-pub(super) fn vote(
+pub(crate) fn vote(
     context: &mut Context<'_>,
     id: Id,
     key_hash: KeyHash,
@@ -231,7 +231,7 @@ pub(super) fn vote(
 }
 
 /// `ApproveRecovery(patientId, keyHash)`.
-pub(super) fn approve(
+pub(crate) fn approve(
     context: &mut Context<'_>,
     id: Id,
     key_hash: KeyHash,
@@ -247,7 +247,7 @@ pub(super) fn approve(
 }
 
 /// `VetoRecovery()`.
-pub(super) fn veto(context: &mut Context<'_>) -> Result<(), ContractError> {
+pub(crate) fn veto(context: &mut Context<'_>) -> Result<(), ContractError> {
     let patient = person::caller(context)?;
     let key = keys::recovery(&patient.id);
     let recovery: Recovery = context.get(&key)?.ok_or_else(absent)?;
@@ -257,7 +257,7 @@ pub(super) fn veto(context: &mut Context<'_>) -> Result<(), ContractError> {
 }
 
 /// `FinishRecovery(patientId, registration)`: by the new key, which is not registered yet.
-pub(super) fn finish(
+pub(crate) fn finish(
     context: &mut Context<'_>,
     id: Id,
     registration: KeyRegistration,
@@ -304,7 +304,7 @@ fn claimed(context: &mut Context<'_>, id: &Id) -> Result<Subject, ContractError>
 }
 
 /// `GetRecovery(patientId)`: for the patient, who may agree, and administrators who hold the channel or have approved.
-pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Recovery, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, id: Id) -> Result<Recovery, ContractError> {
     let recovery = current(context, &id)?;
     if context.caller()?.role() == Some(Role::Admin.as_str()) {
         let org = person::admin_org(context)?.msp;

@@ -24,7 +24,7 @@ use crate::{
 const CLEARED_AT_ONCE: usize = 5_000;
 
 /// `Prepare(patientId)`: idempotent.
-pub(super) fn prepare(context: &mut Context<'_>, id: Id) -> Result<bool, ContractError> {
+pub(crate) fn prepare(context: &mut Context<'_>, id: Id) -> Result<bool, ContractError> {
     let (PatientMove { destination: channel, round, .. }, mark) = arriving(context, &id)?;
     let entry = match mark {
         Some(mark) if mark.round >= round => return Ok(true),
@@ -47,13 +47,13 @@ fn clear(context: &mut Context<'_>, patient: &Id) -> Result<bool, ContractError>
 }
 
 /// `Imported(patientId)`.
-pub(super) fn imported(context: &mut Context<'_>, id: Id) -> Result<PatientState, ContractError> {
+pub(crate) fn imported(context: &mut Context<'_>, id: Id) -> Result<PatientState, ContractError> {
     arriving(context, &id)?;
     walk::state(&rows(context, &id)?)
 }
 
 /// `Import(patientId, rows)`.
-pub(super) fn import(
+pub(crate) fn import(
     context: &mut Context<'_>,
     id: Id,
     rows: Vec<StateRow>,
@@ -123,7 +123,7 @@ fn check_row(
 }
 
 /// `Accept(patientId, round, digest)`: idempotent.
-pub(super) fn accept(
+pub(crate) fn accept(
     context: &mut Context<'_>,
     id: Id,
     round: u64,

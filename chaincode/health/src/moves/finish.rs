@@ -23,7 +23,7 @@ use crate::{
 };
 
 /// `Finish(patientId, digest)`.
-pub(super) fn finish(
+pub(crate) fn finish(
     context: &mut Context<'_>,
     id: Id,
     digest: Commitment,

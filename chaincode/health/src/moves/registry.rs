@@ -24,7 +24,7 @@ const APPROVAL_SECONDS: i64 = 30 * 24 * 3600;
 const USERS_PER_PAGE: usize = 1_000;
 
 /// `Approve(patientId, hospital)`.
-pub(super) fn approve(context: &mut Context<'_>, id: Id, to: MspId) -> Result<(), ContractError> {
+pub(crate) fn approve(context: &mut Context<'_>, id: Id, to: MspId) -> Result<(), ContractError> {
     let patient = patient(context, &id)?;
     let is_taker = caller_org(context)?.as_ref() == Some(&to);
     if is_taker || !speaks_for(context, &patient)? {
@@ -40,7 +40,7 @@ pub(super) fn approve(context: &mut Context<'_>, id: Id, to: MspId) -> Result<()
 }
 
 /// `Begin(patientId)`.
-pub(super) fn begin(context: &mut Context<'_>, id: Id) -> Result<PatientMove, ContractError> {
+pub(crate) fn begin(context: &mut Context<'_>, id: Id) -> Result<PatientMove, ContractError> {
     let (to, now) = (person::admin_org(context)?.msp, context.now());
     let patient = patient(context, &id)?;
     let approved: Option<i64> = context.get(&approval_key(&id, to.as_str()))?;
@@ -134,7 +134,7 @@ fn require_holders(
 }
 
 /// `Cancel(patientId)`: idempotent.
-pub(super) fn cancel(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn cancel(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let (patient, org) = (patient(context, &id)?, caller_org(context)?);
     let running = get(context, id)?.filter(|it| it.status == MoveStatus::Running);
     let is_taker = running.as_ref().is_some_and(|it| org.as_ref() == Some(&it.to));
@@ -152,7 +152,7 @@ pub(super) fn cancel(context: &mut Context<'_>, id: Id) -> Result<(), ContractEr
 }
 
 /// `Interrupt(channel)`: it names no patient, because a caller may know only a record.
-pub(super) fn interrupt(context: &mut Context<'_>, channel: String) -> Result<(), ContractError> {
+pub(crate) fn interrupt(context: &mut Context<'_>, channel: String) -> Result<(), ContractError> {
     if home::parent(&channel) != Some(context.channel_id()) {
         return Err(codes::VALUE.because("not the name of a home channel").at("/channel"));
     }
@@ -167,20 +167,20 @@ pub(super) fn next_round(context: &mut Context<'_>, patient: &Id) -> Result<(), 
 }
 
 /// `Get(patientId)`.
-pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Option<PatientMove>, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, id: Id) -> Result<Option<PatientMove>, ContractError> {
     context.get(&move_key(&id))
 }
 
 /// `LastEnded()`: a hash, because the transaction's id would lead to the patient.
 ///
 /// On a home channel it shows how far the answering peer has followed the main channel.
-pub(super) fn last_ended(context: &mut Context<'_>) -> Result<String, ContractError> {
+pub(crate) fn last_ended(context: &mut Context<'_>) -> Result<String, ContractError> {
     let last = on_main(context, |main| main.bytes(&changes_key()))?;
     Ok(hex::encode(Sha256::digest(last.unwrap_or_default())))
 }
 
 /// `Patients(hospital, to, after)`: a page can be empty although more follow.
-pub(super) fn patients(
+pub(crate) fn patients(
     context: &mut Context<'_>,
     hospital: MspId,
     to: MspId,

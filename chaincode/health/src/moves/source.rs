@@ -23,14 +23,14 @@ use crate::{
 };
 
 /// `Export(patientId)`.
-pub(super) fn export(context: &mut Context<'_>, id: Id) -> Result<PatientState, ContractError> {
+pub(crate) fn export(context: &mut Context<'_>, id: Id) -> Result<PatientState, ContractError> {
     let moving = leaving(context, &id)?;
     let state = on_main(context, |main| Source::of(main, &moving))?.state(context)?;
     on_main(context, |main| check_storage(main, &moving, &state)).map(|()| state)
 }
 
 /// `Freeze(patientId)`: idempotent.
-pub(super) fn freeze(context: &mut Context<'_>, id: Id) -> Result<u64, ContractError> {
+pub(crate) fn freeze(context: &mut Context<'_>, id: Id) -> Result<u64, ContractError> {
     let PatientMove { source: channel, round, .. } = leaving(context, &id)?;
     if context.get::<Mark>(&Mark::key(&id))?.is_some_and(|it| it.round > round) {
         return Err(codes::STALE.because("this peer does not know the move's latest round"));

@@ -23,7 +23,7 @@ json_object! {
 }
 
 /// `Lapsed(versions)`. The answer leads to revocations, so a record that a lagging peer does not know yet has not lapsed.
-pub(super) fn lapsed(
+pub(crate) fn lapsed(
     context: &mut Context<'_>,
     versions: Vec<CertifiedVersion>,
 ) -> Result<Vec<CertifiedVersion>, ContractError> {

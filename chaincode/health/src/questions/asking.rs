@@ -17,7 +17,7 @@ use crate::{
 };
 
 /// `Ask(question)`.
-pub(super) fn ask(context: &mut Context<'_>, new: NewQuestion) -> Result<Question, ContractError> {
+pub(crate) fn ask(context: &mut Context<'_>, new: NewQuestion) -> Result<Question, ContractError> {
     let asker = person::caller(context)?;
     let mut pool = Some(pools::find(context, &new.pool)?)
         .filter(|it| it.org == asker.msp)
@@ -99,7 +99,7 @@ fn pay(pool: &mut Pool, new: &NewQuestion) -> Result<(), ContractError> {
 }
 
 /// `Answer(questionId, numbers)`.
-pub(super) fn answer(
+pub(crate) fn answer(
     context: &mut Context<'_>,
     id: Id,
     numbers: Masked,
@@ -140,7 +140,7 @@ fn check_format(
 }
 
 /// `Get(questionId)`.
-pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Answered, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, id: Id) -> Result<Answered, ContractError> {
     let (caller, question) = (person::caller(context)?, find(context, &id)?);
     question.parties.iter().find(|it| it.subject == caller.id).ok_or_else(absent)?;
     Ok(Answered { parts: parts(context, &question)?, question })
@@ -155,7 +155,7 @@ fn parts(context: &mut Context<'_>, question: &Question) -> Result<Vec<Part>, Co
 }
 
 /// `Mine(after, limit)`.
-pub(super) fn mine(
+pub(crate) fn mine(
     context: &mut Context<'_>,
     after: String,
     limit: u32,

@@ -22,7 +22,7 @@ use crate::{
 type SpentByCohort = BTreeMap<Id, u32>;
 
 /// `OpenPool(pool)`.
-pub(super) fn open(context: &mut Context<'_>, new: NewPool) -> Result<Pool, ContractError> {
+pub(crate) fn open(context: &mut Context<'_>, new: NewPool) -> Result<Pool, ContractError> {
     let org = person::caller(context)?.msp;
     check(&new, &org)?;
     for msp in &new.hospitals {
@@ -70,7 +70,7 @@ fn check(new: &NewPool, asker: &MspId) -> Result<(), ContractError> {
 }
 
 /// `NameAnswerer(poolId, subjectId)`.
-pub(super) fn name(context: &mut Context<'_>, id: Id, subject: Id) -> Result<Pool, ContractError> {
+pub(crate) fn name(context: &mut Context<'_>, id: Id, subject: Id) -> Result<Pool, ContractError> {
     let (org, mut pool) = (person::admin_org(context)?.msp, find(context, &id)?);
     let own = pool.hospitals.iter_mut().find(|it| it.org == org).ok_or_else(absent)?;
     let answerer = person::find(context, &subject)?;
@@ -85,7 +85,7 @@ pub(super) fn name(context: &mut Context<'_>, id: Id, subject: Id) -> Result<Poo
 }
 
 /// `Join(poolId)`. Two exact answers could be subtracted from each other, so nobody is ever in more than one.
-pub(super) fn join(context: &mut Context<'_>, id: Id) -> Result<Pool, ContractError> {
+pub(crate) fn join(context: &mut Context<'_>, id: Id) -> Result<Pool, ContractError> {
     let (patient, pool) = (person::caller(context)?, find(context, &id)?);
     pool.hospitals.iter().find(|it| it.org == patient.msp).ok_or_else(absent)?;
     let mut keys = membership(&id, &patient.msp, &patient.id).to_vec();
@@ -131,7 +131,7 @@ fn check_total_budget(
 }
 
 /// `Leave(poolId)`. What the cohort has spent so far keeps counting against the patient's limit.
-pub(super) fn leave(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn leave(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let patient = person::caller(context)?;
     let [joined, _] = membership(&id, &patient.msp, &patient.id);
     let hospital: MspId = context.get(&joined)?.ok_or_else(absent)?;
@@ -146,7 +146,7 @@ pub(super) fn leave(context: &mut Context<'_>, id: Id) -> Result<(), ContractErr
 }
 
 /// `Pools(after, limit)`.
-pub(super) fn list(
+pub(crate) fn list(
     context: &mut Context<'_>,
     after: String,
     limit: u32,
@@ -156,7 +156,7 @@ pub(super) fn list(
 }
 
 /// `Joined(after, limit)`.
-pub(super) fn joined(
+pub(crate) fn joined(
     context: &mut Context<'_>,
     after: String,
     limit: u32,
@@ -166,7 +166,7 @@ pub(super) fn joined(
 }
 
 /// `Members(poolId, after, limit)`.
-pub(super) fn members(
+pub(crate) fn members(
     context: &mut Context<'_>,
     id: Id,
     after: String,

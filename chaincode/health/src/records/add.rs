@@ -70,7 +70,7 @@ json_object! {
 }
 
 /// `Add(record)`.
-pub(super) fn add(context: &mut Context<'_>, new: NewRecord) -> Result<Record, ContractError> {
+pub(crate) fn add(context: &mut Context<'_>, new: NewRecord) -> Result<Record, ContractError> {
     let author = person::caller(context)?;
     check_ciphertext(new.size, new.suite, "/record")?;
     let tags = new.tags.unwrap_or_default();
@@ -124,7 +124,7 @@ pub(super) fn add(context: &mut Context<'_>, new: NewRecord) -> Result<Record, C
 /// Readers can open only the newest version, so the right to add records is not enough. The caller is the patient, the record's
 /// author, a records officer who corrects it, or has a `submit` grant that names it. A legal hold prevents a new version.
 /// A retention period prevents one by a patient or guardian.
-pub(super) fn add_version(
+pub(crate) fn add_version(
     context: &mut Context<'_>,
     new: NewVersion,
 ) -> Result<Record, ContractError> {

@@ -37,7 +37,7 @@ json_object! {
 }
 
 /// `Browse(patientId, purpose)`: never an error for want of consent, always a trace. Its entry is an `open` of the patient's own id.
-pub(super) fn browse(
+pub(crate) fn browse(
     context: &mut Context<'_>,
     patient: Id,
     purpose: Purpose,

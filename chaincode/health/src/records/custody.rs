@@ -35,7 +35,7 @@ json_object! {
 }
 
 /// `ProveCustody(recordId, version, purpose)`: for whoever could open the record.
-pub(super) fn prove(
+pub(crate) fn prove(
     context: &mut Context<'_>,
     id: Id,
     version: u64,

@@ -22,7 +22,7 @@ pub const DERIVED_MAX: usize = 50;
 const SOURCE_TAG: &str = "64657269766564000000000000000001";
 
 /// `Derive(recordId, sourceId)`: by the record's author. Repeating it changes nothing.
-pub(super) fn derive(context: &mut Context<'_>, id: Id, source: Id) -> Result<(), ContractError> {
+pub(crate) fn derive(context: &mut Context<'_>, id: Id, source: Id) -> Result<(), ContractError> {
     let author = person::caller(context)?;
     let absent =
         || error::ABSENT.because("no such record by the caller, or no such source of its patient");

@@ -24,7 +24,7 @@ use crate::{
 };
 
 /// `Erase(recordId)`: by the patient. A retracted or withdrawn record also by an administrator of the hospital that filed it.
-pub(super) fn erase(context: &mut Context<'_>, id: Id) -> Result<Tombstone, ContractError> {
+pub(crate) fn erase(context: &mut Context<'_>, id: Id) -> Result<Tombstone, ContractError> {
     let actor = person::actor(context)?;
     let (record, tombstone) = erase_one(context, &actor, &id)?;
     lookup::bump_epoch(context, &record.owner)?;
@@ -33,7 +33,7 @@ pub(super) fn erase(context: &mut Context<'_>, id: Id) -> Result<Tombstone, Cont
 }
 
 /// `EraseMany(recordIds)`: each record is checked and logged as `Erase` would do it.
-pub(super) fn erase_many(
+pub(crate) fn erase_many(
     context: &mut Context<'_>,
     ids: Vec<Id>,
 ) -> Result<Vec<Tombstone>, ContractError> {
@@ -105,7 +105,7 @@ fn bury(
 }
 
 /// `Tombstone(recordId)`: for everyone, since it says nothing but that there was a record.
-pub(super) fn tombstone(context: &mut Context<'_>, id: Id) -> Result<Tombstone, ContractError> {
+pub(crate) fn tombstone(context: &mut Context<'_>, id: Id) -> Result<Tombstone, ContractError> {
     let found: Option<Tombstone> = context.get(&keys::erased(&id))?;
     found.ok_or_else(|| error::ABSENT.because("no such record was erased"))
 }

@@ -30,7 +30,7 @@ json_object! {
 }
 
 /// `SetFeed(name, ageSeconds)`.
-pub(super) fn set(
+pub(crate) fn set(
     context: &mut Context<'_>,
     name: FeedName,
     age_seconds: u32,
@@ -43,7 +43,7 @@ pub(super) fn set(
 }
 
 /// `GetFeed(recordId, name, purpose)`: of the record's author, for a caller who could open the record.
-pub(super) fn get(
+pub(crate) fn get(
     context: &mut Context<'_>,
     record: Id,
     name: FeedName,

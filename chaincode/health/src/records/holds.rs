@@ -65,7 +65,7 @@ impl LegalHold {
 }
 
 /// `Hold(recordId, order)`.
-pub(super) fn hold(
+pub(crate) fn hold(
     context: &mut Context<'_>,
     id: Id,
     order: Commitment,
@@ -96,7 +96,7 @@ pub(super) fn hold(
 }
 
 /// `ReleaseHold(recordId, order)`: by each of those who hold.
-pub(super) fn release(
+pub(crate) fn release(
     context: &mut Context<'_>,
     id: Id,
     order: Commitment,

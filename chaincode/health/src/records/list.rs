@@ -1,7 +1,7 @@
 //! Lists of records: one's own, and those that others let one open.
 
-pub(super) mod charts;
-pub(super) mod recent;
+pub(crate) mod charts;
+pub(crate) mod recent;
 
 use carecord_chaincode::{Context, ContractError, codes};
 
@@ -34,7 +34,7 @@ struct Scan {
 }
 
 /// `ListMine(after, limit)`.
-pub(super) fn mine(
+pub(crate) fn mine(
     context: &mut Context<'_>,
     after: String,
     limit: u32,
@@ -51,7 +51,7 @@ pub(super) fn mine(
 
 /// `ListClosedTo(subjectId, after, limit)`: a page of `ListMine` without what that person has a key to by right. Hidden or not
 /// makes no difference: it may be shown again.
-pub(super) fn closed_to(
+pub(crate) fn closed_to(
     context: &mut Context<'_>,
     subject: Id,
     after: String,
@@ -93,7 +93,7 @@ fn not_written_by(
 }
 
 /// `ListForMe(purpose, after, limit)`; a bookmark is `patient~record`.
-pub(super) fn for_me(
+pub(crate) fn for_me(
     context: &mut Context<'_>,
     purpose: Purpose,
     after: String,

@@ -5,31 +5,29 @@
 //! could still add a record; anyone whose `submit` grant covers the record. Who may open one: the patient, and whom [`crate::consent`] permits; an
 //! author has no standing right to what they wrote.
 
-mod add;
-mod browse;
-mod contract;
-mod custody;
-mod derived;
-mod erase;
-mod feeds;
+pub(crate) mod add;
+pub(crate) mod browse;
+pub(crate) mod custody;
+pub(crate) mod derived;
+pub(crate) mod erase;
+pub(crate) mod feeds;
 pub(crate) mod holds;
-mod list;
+pub(crate) mod list;
 mod listed_chart;
 pub(crate) mod office;
-mod open;
+pub(crate) mod open;
 mod passing;
-mod retention;
-mod screening;
-mod status;
-mod transfer;
-mod withdraw;
-mod write;
+pub(crate) mod retention;
+pub(crate) mod screening;
+pub(crate) mod status;
+pub(crate) mod transfer;
+pub(crate) mod withdraw;
+pub(crate) mod write;
 
 pub use crate::keepers::KEEPERS;
 pub use crate::record_limits::{OPEN_MANY_MAX, OPENED_MAX, TAGS_MAX, VERSIONS_MAX};
 pub use add::{FORMAT_1, NewRecord, NewVersion, SIZE_MAX};
 pub use browse::ListAccess;
-pub(crate) use contract::contract;
 pub use custody::Custody;
 pub use derived::DERIVED_MAX;
 pub use feeds::{Feed, FeedName};

@@ -47,7 +47,7 @@ json_object! {
 type Found = (Record, Verdict, u64);
 
 /// `Open(recordId, purpose)`: never an error for want of consent, always a trace.
-pub(super) fn open(
+pub(crate) fn open(
     context: &mut Context<'_>,
     id: Id,
     purpose: Purpose,
@@ -56,7 +56,7 @@ pub(super) fn open(
 }
 
 /// `OpenAndGet(recordId, purpose)`. A function of its own, since released clients refuse a further field in what `Open` answers.
-pub(super) fn open_and_get(
+pub(crate) fn open_and_get(
     context: &mut Context<'_>,
     id: Id,
     purpose: Purpose,
@@ -65,7 +65,7 @@ pub(super) fn open_and_get(
 }
 
 /// `OpenToPass(recordId, purpose, referralId)`.
-pub(super) fn open_to_pass(
+pub(crate) fn open_to_pass(
     context: &mut Context<'_>,
     id: Id,
     purpose: Purpose,
@@ -87,12 +87,12 @@ fn open_one(
 }
 
 /// `OpenMine(recordIds)`: all or none, each with its entry in the trail.
-pub(super) fn open_mine(context: &mut Context<'_>, ids: Vec<Id>) -> Result<(), ContractError> {
+pub(crate) fn open_mine(context: &mut Context<'_>, ids: Vec<Id>) -> Result<(), ContractError> {
     open_own(context, ids, Intent::Read)
 }
 
 /// `OpenMineToPass(recordIds)`.
-pub(super) fn open_mine_to_pass(
+pub(crate) fn open_mine_to_pass(
     context: &mut Context<'_>,
     ids: Vec<Id>,
 ) -> Result<(), ContractError> {
@@ -123,7 +123,7 @@ fn open_own(
 ///
 /// Another patient's record counts as one that does not exist. Each patient receives the events of the transactions that
 /// name them, so one transaction must not describe two charts.
-pub(super) fn open_many(
+pub(crate) fn open_many(
     context: &mut Context<'_>,
     patient: Id,
     ids: Vec<Id>,
@@ -236,7 +236,7 @@ fn logged(
 }
 
 /// `Get(recordId, purpose)`.
-pub(super) fn get(
+pub(crate) fn get(
     context: &mut Context<'_>,
     id: Id,
     purpose: Purpose,
@@ -253,7 +253,7 @@ pub(super) fn absent() -> ContractError {
 }
 
 /// `History(recordId, purpose)`.
-pub(super) fn history(
+pub(crate) fn history(
     context: &mut Context<'_>,
     id: Id,
     purpose: Purpose,

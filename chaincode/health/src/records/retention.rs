@@ -55,7 +55,7 @@ json_object! {
 }
 
 /// `SetRetention(retention)`: by a registrar or records officer of the organisation that wrote the record; never shortens.
-pub(super) fn set(
+pub(crate) fn set(
     context: &mut Context<'_>,
     new: NewRetention,
 ) -> Result<Retention, ContractError> {
@@ -88,7 +88,7 @@ pub(super) fn set(
 }
 
 /// `Kept(recordId)`: for its patient.
-pub(super) fn kept(context: &mut Context<'_>, id: Id) -> Result<Kept, ContractError> {
+pub(crate) fn kept(context: &mut Context<'_>, id: Id) -> Result<Kept, ContractError> {
     let patient = person::caller(context)?;
     let record: Option<Record> = context.get(&keys::record(&id))?;
     let record = record.filter(|record| record.owner == patient.id);

@@ -37,12 +37,12 @@ json_object! {
 }
 
 /// `StartScreening()`. Idempotent. It applies to existing records too, so a client releases those first.
-pub(super) fn start(context: &mut Context<'_>) -> Result<(), ContractError> {
+pub(crate) fn start(context: &mut Context<'_>) -> Result<(), ContractError> {
     set(context, true)
 }
 
 /// `StopScreening()`. Idempotent.
-pub(super) fn stop(context: &mut Context<'_>) -> Result<(), ContractError> {
+pub(crate) fn stop(context: &mut Context<'_>) -> Result<(), ContractError> {
     set(context, false)
 }
 
@@ -63,7 +63,7 @@ fn set(context: &mut Context<'_>, enabled: bool) -> Result<(), ContractError> {
 }
 
 /// `ReleaseScreened(versions)`. A version that was replaced in the meantime releases nothing.
-pub(super) fn release(
+pub(crate) fn release(
     context: &mut Context<'_>,
     versions: Vec<ScreenedVersion>,
 ) -> Result<(), ContractError> {
@@ -84,7 +84,7 @@ pub(super) fn release(
 }
 
 /// `ListUnscreened(after, limit)`: a page of `ListMine` with only the records that wait, or would wait.
-pub(super) fn unscreened(
+pub(crate) fn unscreened(
     context: &mut Context<'_>,
     after: String,
     limit: u32,
@@ -102,7 +102,7 @@ pub(super) fn unscreened(
 }
 
 /// `ListWithholding(purpose, after, limit)`: the patients for whom `GetScreening` says `withheld`.
-pub(super) fn withholding(
+pub(crate) fn withholding(
     context: &mut Context<'_>,
     purpose: Purpose,
     after: String,
@@ -119,7 +119,7 @@ pub(super) fn withholding(
 }
 
 /// `GetScreening(patientId, purpose)`. It gives no count, from which a reader could tell that a record was hidden afterwards.
-pub(super) fn get(
+pub(crate) fn get(
     context: &mut Context<'_>,
     patient: Id,
     purpose: Purpose,

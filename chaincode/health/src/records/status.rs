@@ -16,12 +16,12 @@ use crate::{
 };
 
 /// `Hide(recordId)`.
-pub(super) fn hide(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn hide(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     set_hidden(context, &id, true)
 }
 
 /// `Unhide(recordId)`.
-pub(super) fn unhide(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn unhide(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     set_hidden(context, &id, false)
 }
 
@@ -47,7 +47,7 @@ fn set_hidden(context: &mut Context<'_>, id: &Id, hidden: bool) -> Result<(), Co
 }
 
 /// `Retract(recordId)`.
-pub(super) fn retract(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn retract(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let caller = person::caller(context)?;
     let mut record = existing(context, &id)?;
     let owner = person::find(context, &record.owner)?.ok_or_else(absent)?;

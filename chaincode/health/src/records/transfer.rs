@@ -57,7 +57,7 @@ impl Move {
 }
 
 /// `Transfer(org)`.
-pub(super) fn wish(context: &mut Context<'_>, to: MspId) -> Result<(), ContractError> {
+pub(crate) fn wish(context: &mut Context<'_>, to: MspId) -> Result<(), ContractError> {
     let patient = person::caller(context)?;
     refuse_home_patient(context, &patient.id)?;
     let key = keys::moving(&patient.id);
@@ -101,7 +101,7 @@ fn take_suspended(context: &mut Context<'_>, patient: &Id) -> Result<Option<Move
 /// `AcceptTransfer(patientId)`. After a finished move it only restarts `MoveOn`, for rows that an earlier release left behind.
 ///
 /// For a patient who came to the caller's home channel from another hospital, `MoveOn` takes what stays on the main channel.
-pub(super) fn accept(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn accept(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let org = person::admin_org_of(context, OrgKind::Hospital)?.msp;
     let key = keys::moving(&id);
     let to_home: Option<PatientMove> = context.peek(&state_keys::moved_key(&id))?;
@@ -142,7 +142,7 @@ pub(super) fn accept(context: &mut Context<'_>, id: Id) -> Result<(), ContractEr
 }
 
 /// `MoveOn(patientId, limit)`: the next things of a patient who came; again until the stage is 3.
-pub(super) fn next(context: &mut Context<'_>, id: Id, limit: u32) -> Result<Move, ContractError> {
+pub(crate) fn next(context: &mut Context<'_>, id: Id, limit: u32) -> Result<Move, ContractError> {
     let org = person::admin_org_of(context, OrgKind::Hospital)?.msp;
     let limit = page::limit(limit)?;
     let key = keys::moving(&id);

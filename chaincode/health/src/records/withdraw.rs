@@ -30,7 +30,7 @@ struct Request {
 }
 
 /// `RequestWithdrawal(recordId)`: replaces an earlier request.
-pub(super) fn request(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn request(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let (actor, record) = filed_by_caller(context, &id)?;
     audit::step(context, Step::AskWithdrawal, &id, &record.owner)?;
     let key = keys::withdrawal_request(&id);
@@ -39,7 +39,7 @@ pub(super) fn request(context: &mut Context<'_>, id: Id) -> Result<(), ContractE
 }
 
 /// `Withdraw(recordId)`. Repeating it changes nothing.
-pub(super) fn withdraw(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn withdraw(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let (actor, record) = filed_by_caller(context, &id)?;
     if context.bytes(&keys::withdrawn(&id))?.is_some() {
         return Ok(());

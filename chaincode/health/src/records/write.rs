@@ -24,7 +24,7 @@ use crate::{
 };
 
 /// `GrantWrite(grantId, org)`: for ten years, the longest a grant lasts.
-pub(super) fn grant(context: &mut Context<'_>, id: Id, org: MspId) -> Result<Grant, ContractError> {
+pub(crate) fn grant(context: &mut Context<'_>, id: Id, org: MspId) -> Result<Grant, ContractError> {
     let patient = person::caller(context)?;
     let new = NewGrant {
         id,
@@ -41,7 +41,7 @@ pub(super) fn grant(context: &mut Context<'_>, id: Id, org: MspId) -> Result<Gra
 }
 
 /// `RevokeWrite(org)`: ends every grant to the organisation's practitioners that lets them write and nothing else.
-pub(super) fn revoke(context: &mut Context<'_>, org: MspId) -> Result<(), ContractError> {
+pub(crate) fn revoke(context: &mut Context<'_>, org: MspId) -> Result<(), ContractError> {
     let patient = person::caller(context)?;
     let now = context.now();
     let grants = lookup::grants_to(context, &patient.id, &practitioners(org).tag())?;
@@ -54,7 +54,7 @@ pub(super) fn revoke(context: &mut Context<'_>, org: MspId) -> Result<(), Contra
 }
 
 /// `ListWritable(after, limit)`: the patients who have said that the caller may write; to be at home there is not enough.
-pub(super) fn writable(
+pub(crate) fn writable(
     context: &mut Context<'_>,
     after: String,
     limit: u32,
@@ -67,7 +67,7 @@ pub(super) fn writable(
 }
 
 /// `Written(patientId, recordIds)`: what the caller wrote for such a patient and may write again, without the right to read it.
-pub(super) fn written(
+pub(crate) fn written(
     context: &mut Context<'_>,
     patient: Id,
     ids: Vec<Id>,
@@ -94,7 +94,7 @@ pub(super) fn written(
 /// `Unwritable(patientId, recordIds)`: the ids of erased records, and of the caller's own that are closed to them.
 ///
 /// A writer could learn the same by trying to write. A caller who may not write for the patient gets all ids back.
-pub(super) fn unwritable(
+pub(crate) fn unwritable(
     context: &mut Context<'_>,
     patient: Id,
     ids: Vec<Id>,
@@ -132,7 +132,7 @@ fn check_count(ids: &[Id]) -> Result<(), ContractError> {
 /// `ListWritten(patientId, after, limit)`: the first version of each record that `Written` would return.
 ///
 /// The bookmark is one of the caller's own records, unless a call has looked at [`SCAN_MAX`] records.
-pub(super) fn list_written(
+pub(crate) fn list_written(
     context: &mut Context<'_>,
     patient: Id,
     mut after: String,

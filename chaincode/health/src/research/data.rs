@@ -33,7 +33,7 @@ json_object! {
 }
 
 /// `Contribute(studyId, recordId)`: by whoever added the de-identified record.
-pub(super) fn contribute(
+pub(crate) fn contribute(
     context: &mut Context<'_>,
     study: Id,
     record: Id,
@@ -64,7 +64,7 @@ pub(super) fn contribute(
 }
 
 /// `Collect(studyId, after, limit)`: the records of those who take part now; they are opened with `records:Open`.
-pub(super) fn collect(
+pub(crate) fn collect(
     context: &mut Context<'_>,
     study: Id,
     after: String,
@@ -122,7 +122,7 @@ pub(crate) fn is_study_copy(
 }
 
 /// `Search(search)`: counted, since every answer tells something.
-pub(super) fn search(context: &mut Context<'_>, new: NewSearch) -> Result<Search, ContractError> {
+pub(crate) fn search(context: &mut Context<'_>, new: NewSearch) -> Result<Search, ContractError> {
     let researcher = person::caller(context)?;
     let study = studies::running(context, &new.study)?;
     if study.sponsor != researcher.msp {
@@ -144,7 +144,7 @@ pub(super) fn search(context: &mut Context<'_>, new: NewSearch) -> Result<Search
 }
 
 /// `AnswerSearch(searchId, count)`: once for each hospital, and never a small count.
-pub(super) fn answer(
+pub(crate) fn answer(
     context: &mut Context<'_>,
     id: Id,
     count: u64,
@@ -168,7 +168,7 @@ pub(super) fn answer(
 }
 
 /// `Answers(searchId, after, limit)`.
-pub(super) fn answers(
+pub(crate) fn answers(
     context: &mut Context<'_>,
     id: Id,
     after: String,

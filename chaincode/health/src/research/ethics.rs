@@ -14,7 +14,7 @@ use super::{
 use crate::{error, ids::Id, person, policy, state_keys, vocabulary::Decision};
 
 /// `Approve(studyId, decision)`.
-pub(super) fn approve(
+pub(crate) fn approve(
     context: &mut Context<'_>,
     id: Id,
     decision: Decision,
@@ -34,7 +34,7 @@ pub(super) fn approve(
 }
 
 /// `Suspend(studyId)`.
-pub(super) fn suspend(context: &mut Context<'_>, id: Id) -> Result<Study, ContractError> {
+pub(crate) fn suspend(context: &mut Context<'_>, id: Id) -> Result<Study, ContractError> {
     let study = of_board(context, &id)?;
     if study.status != StudyStatus::Approved {
         return Err(error::STATE.because("only an approved study can be suspended"));

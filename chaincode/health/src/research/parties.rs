@@ -36,7 +36,7 @@ json_object! {
 }
 
 /// `Offer(studyId, patientId, place)`: by a practitioner where the patient is at home, or by the patient.
-pub(super) fn offer(
+pub(crate) fn offer(
     context: &mut Context<'_>,
     study: Id,
     patient: Id,
@@ -113,7 +113,7 @@ fn free(context: &mut Context<'_>, study: &Study, place: u32) -> Result<(), Cont
 }
 
 /// `Accept(acceptance)`: consent and reward, both or neither, once.
-pub(super) fn accept(
+pub(crate) fn accept(
     context: &mut Context<'_>,
     acceptance: Acceptance,
 ) -> Result<Party, ContractError> {
@@ -161,7 +161,7 @@ pub(super) fn accept(
 }
 
 /// `Decline(studyId)`.
-pub(super) fn decline(context: &mut Context<'_>, study: Id) -> Result<Party, ContractError> {
+pub(crate) fn decline(context: &mut Context<'_>, study: Id) -> Result<Party, ContractError> {
     let patient = person::caller(context)?;
     let (key, mut party) = offered(context, &study, &patient.id)?;
     if at_home::part(context, &patient.id)? == Part::Grant {
@@ -176,7 +176,7 @@ pub(super) fn decline(context: &mut Context<'_>, study: Id) -> Result<Party, Con
 }
 
 /// `Withdraw(studyId)`: ends the grant, so nothing is opened or collected from the next block on.
-pub(super) fn withdraw(context: &mut Context<'_>, study: Id) -> Result<Party, ContractError> {
+pub(crate) fn withdraw(context: &mut Context<'_>, study: Id) -> Result<Party, ContractError> {
     let patient = person::caller(context)?;
     let key = keys::party(&study, &patient.id);
     let found: Option<Party> = context.get(&key)?;
@@ -214,7 +214,7 @@ fn answer_at_home(
 }
 
 /// `ListMine(after, limit)`: the studies that the calling patient has to do with.
-pub(super) fn mine(
+pub(crate) fn mine(
     context: &mut Context<'_>,
     after: String,
     limit: u32,

@@ -53,7 +53,7 @@ json_object! {
 }
 
 /// `PublishStudy(study)`: the reward of each place is set apart, in an escrow of its own.
-pub(super) fn publish(context: &mut Context<'_>, new: NewStudy) -> Result<Study, ContractError> {
+pub(crate) fn publish(context: &mut Context<'_>, new: NewStudy) -> Result<Study, ContractError> {
     let researcher = person::caller(context)?;
     check(context.now(), &new)?;
     let absent = || error::ABSENT.because("no such organisation").at("/study/ethics");
@@ -110,7 +110,7 @@ fn check(now: i64, new: &NewStudy) -> Result<(), ContractError> {
 }
 
 /// `Settle(studyId)`: the rewards that nobody earned go back, once the study is over or rejected.
-pub(super) fn settle(context: &mut Context<'_>, id: Id) -> Result<Study, ContractError> {
+pub(crate) fn settle(context: &mut Context<'_>, id: Id) -> Result<Study, ContractError> {
     let researcher = person::caller(context)?;
     let found = find(context, &id)?.filter(|study| study.researcher == researcher.id);
     let mut study = found.ok_or_else(absent)?;
@@ -144,13 +144,13 @@ fn paid_places(context: &mut Context<'_>, study: &Study) -> Result<Vec<u32>, Con
 }
 
 /// `Get(studyId)`.
-pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Study, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, id: Id) -> Result<Study, ContractError> {
     person::caller(context)?;
     find(context, &id)?.ok_or_else(absent)
 }
 
 /// `List(after, limit)`.
-pub(super) fn list(
+pub(crate) fn list(
     context: &mut Context<'_>,
     after: String,
     limit: u32,

@@ -45,7 +45,7 @@ json_object! {
 }
 
 /// `Challenge(challenge)`.
-pub(super) fn open(
+pub(crate) fn open(
     context: &mut Context<'_>,
     new: NewChallenge,
 ) -> Result<Challenge, ContractError> {
@@ -89,7 +89,7 @@ pub(super) fn open(
 }
 
 /// `Draw(challengeId, nonce)`.
-pub(super) fn draw(
+pub(crate) fn draw(
     context: &mut Context<'_>,
     id: Id,
     nonce: Id,
@@ -118,7 +118,7 @@ fn check_third(
 }
 
 /// `Reveal(challengeId, nonce)`.
-pub(super) fn reveal(
+pub(crate) fn reveal(
     context: &mut Context<'_>,
     id: Id,
     nonce: Id,
@@ -146,7 +146,7 @@ fn blocks(object: &Object) -> u64 {
 }
 
 /// `Respond(proof)` with the transient field `block`.
-pub(super) fn respond(
+pub(crate) fn respond(
     context: &mut Context<'_>,
     proof: BlockProof,
 ) -> Result<Challenge, ContractError> {
@@ -203,7 +203,7 @@ fn check_block(
 }
 
 /// `Lapse(challengeId)`: ends a challenge whose next step was not done in time.
-pub(super) fn lapse(context: &mut Context<'_>, id: Id) -> Result<Challenge, ContractError> {
+pub(crate) fn lapse(context: &mut Context<'_>, id: Id) -> Result<Challenge, ContractError> {
     person::caller(context)?;
     let mut challenge = find(context, &id)?.ok_or_else(absent)?;
     let under_way = [ChallengeStatus::Open, ChallengeStatus::Drawn, ChallengeStatus::Asked];
@@ -266,7 +266,7 @@ fn awaited(
 }
 
 /// `GetChallenge(challengeId)`.
-pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Challenge, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, id: Id) -> Result<Challenge, ContractError> {
     person::caller(context)?;
     find(context, &id)?.ok_or_else(absent)
 }

@@ -10,7 +10,7 @@ use crate::{
 };
 
 /// `ListDuties(after, limit)`: by a provider.
-pub(super) fn list(
+pub(crate) fn list(
     context: &mut Context<'_>,
     after: String,
     limit: u32,

@@ -36,7 +36,7 @@ pub const KEEP_SECONDS: i64 = 24 * 3600;
 pub const FAILED_MAX: u32 = 2;
 
 /// `Place(object)`: the ledger chooses the providers.
-pub(super) fn place(context: &mut Context<'_>, new: NewObject) -> Result<Object, ContractError> {
+pub(crate) fn place(context: &mut Context<'_>, new: NewObject) -> Result<Object, ContractError> {
     let owner = person::caller(context)?;
     check(&new)?;
     let mut quota = quota::own(context, &owner.id, &new.quota)?;
@@ -90,7 +90,7 @@ fn check(new: &NewObject) -> Result<(), ContractError> {
 }
 
 /// `Keep(objectId)`: the provider has the bytes, and they fit content id and root.
-pub(super) fn keep(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn keep(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let caller = person::caller(context)?;
     let mut object = find(context, &id)?.ok_or_else(absent)?;
     let now = context.now();
@@ -105,7 +105,7 @@ pub(super) fn keep(context: &mut Context<'_>, id: Id) -> Result<(), ContractErro
 }
 
 /// `Repair(objectId)`: by anyone; copies of providers that leave, never answered or failed go to others.
-pub(super) fn repair(context: &mut Context<'_>, id: Id) -> Result<Object, ContractError> {
+pub(crate) fn repair(context: &mut Context<'_>, id: Id) -> Result<Object, ContractError> {
     person::caller(context)?;
     let mut object = find(context, &id)?.ok_or_else(absent)?;
     let mut quota = quota_of(context, &object)?;
@@ -156,7 +156,7 @@ pub(super) fn is_lost(replica: &Replica, provider: Option<&Provider>, now: i64) 
 }
 
 /// `Remove(objectId)`: by its owner; the epoch that runs stays payable.
-pub(super) fn remove(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn remove(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let owner = person::caller(context)?;
     let object = find(context, &id)?.filter(|o| o.owner == owner.id).ok_or_else(absent)?;
     if object.replicas.is_empty() {
@@ -166,7 +166,7 @@ pub(super) fn remove(context: &mut Context<'_>, id: Id) -> Result<(), ContractEr
 }
 
 /// `Drop(objectId)`: by a provider, of an object whose quota and its grace are over.
-pub(super) fn give_up(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn give_up(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let caller = person::caller(context)?;
     let object = find(context, &id)?.ok_or_else(absent)?;
     if object.replicas.iter().all(|replica| replica.provider != caller.id) {
@@ -196,7 +196,7 @@ fn drop_all(context: &mut Context<'_>, mut object: Object) -> Result<(), Contrac
 }
 
 /// `GetObject(objectId)`: to its owner and its providers.
-pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Object, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, id: Id) -> Result<Object, ContractError> {
     let caller = person::caller(context)?;
     let mine = |object: &Object| {
         object.owner == caller.id || object.replicas.iter().any(|r| r.provider == caller.id)
@@ -205,7 +205,7 @@ pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Object, ContractE
 }
 
 /// `ListObjects(after, limit)`.
-pub(super) fn list(
+pub(crate) fn list(
     context: &mut Context<'_>,
     after: String,
     limit: u32,

@@ -29,7 +29,7 @@ pub const REPORT_MS_MAX: u32 = 60_000;
 const LATENCY_MS_NEW: u32 = 500;
 
 /// `RegisterProvider(provider)`: once; called again it changes region, capacity and price for objects to come.
-pub(super) fn register(
+pub(crate) fn register(
     context: &mut Context<'_>,
     terms: NewProvider,
 ) -> Result<Provider, ContractError> {
@@ -74,7 +74,7 @@ pub(super) fn register(
 }
 
 /// `Exit()`: takes no more objects; what is kept stays until `Repair` has moved it.
-pub(super) fn exit(context: &mut Context<'_>) -> Result<(), ContractError> {
+pub(crate) fn exit(context: &mut Context<'_>) -> Result<(), ContractError> {
     let caller = person::caller(context)?;
     let mut provider = own(context, &caller.id)?;
     if provider.status == ProviderStatus::Leaving {
@@ -86,7 +86,7 @@ pub(super) fn exit(context: &mut Context<'_>) -> Result<(), ContractError> {
 }
 
 /// `ReportLatency(providerId, ms)`: one report of each other organisation for each epoch.
-pub(super) fn report(context: &mut Context<'_>, id: Id, ms: u32) -> Result<(), ContractError> {
+pub(crate) fn report(context: &mut Context<'_>, id: Id, ms: u32) -> Result<(), ContractError> {
     let caller = person::caller(context)?;
     if ms > REPORT_MS_MAX {
         return Err(codes::VALUE.because("a latency is at most a minute").at("/ms"));
@@ -105,7 +105,7 @@ pub(super) fn report(context: &mut Context<'_>, id: Id, ms: u32) -> Result<(), C
 }
 
 /// `ListProviders(after, limit)`.
-pub(super) fn list(
+pub(crate) fn list(
     context: &mut Context<'_>,
     after: String,
     limit: u32,

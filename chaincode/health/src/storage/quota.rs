@@ -36,7 +36,7 @@ pub(super) fn care(amount: Amount) -> Money {
 }
 
 /// `BuyQuota(quota)`.
-pub(super) fn buy(context: &mut Context<'_>, new: NewQuota) -> Result<Quota, ContractError> {
+pub(crate) fn buy(context: &mut Context<'_>, new: NewQuota) -> Result<Quota, ContractError> {
     let owner = person::caller(context)?;
     let refuse = |reason: &str, at: &str| {
         Err(codes::VALUE.because(reason.to_owned()).at(format!("/quota/{at}")))
@@ -75,7 +75,7 @@ pub(super) fn buy(context: &mut Context<'_>, new: NewQuota) -> Result<Quota, Con
 }
 
 /// `CloseQuota(quotaId)`: gives the rest back, once nothing can be paid out of it any more.
-pub(super) fn close(context: &mut Context<'_>, id: Id) -> Result<Quota, ContractError> {
+pub(crate) fn close(context: &mut Context<'_>, id: Id) -> Result<Quota, ContractError> {
     let owner = person::caller(context)?;
     let mut quota = own(context, &owner.id, &id)?;
     if quota.closed {
@@ -95,13 +95,13 @@ pub(super) fn close(context: &mut Context<'_>, id: Id) -> Result<Quota, Contract
 }
 
 /// `GetQuota(quotaId)`: to its owner.
-pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Quota, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, id: Id) -> Result<Quota, ContractError> {
     let owner = person::caller(context)?;
     own(context, &owner.id, &id)
 }
 
 /// `ListQuotas(after, limit)`.
-pub(super) fn list(
+pub(crate) fn list(
     context: &mut Context<'_>,
     after: String,
     limit: u32,

@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// `Settle(objectId, epoch)`: by the provider, once for each epoch, after it is over; also for a copy it has no more.
-pub(super) fn settle(
+pub(crate) fn settle(
     context: &mut Context<'_>,
     id: Id,
     epoch: u64,

@@ -31,7 +31,7 @@ const UNPAID_EPOCHS_MAX: u32 = PAGE_MAX;
 type Step = (StorageAction, Option<Id>);
 
 /// `ListTasks(after, limit)`. A page covers `limit` objects, so it can be empty before the list ends.
-pub(super) fn list(
+pub(crate) fn list(
     context: &mut Context<'_>,
     after: String,
     limit: u32,

@@ -21,7 +21,7 @@ use crate::{
 pub const LEVEL_MAX: u32 = 3;
 
 /// `RaiseAlert(alert)`: by the device of the rule's link; a rule has one alert at a time that nobody acknowledged.
-pub(super) fn raise(context: &mut Context<'_>, new: NewAlert) -> Result<Alert, ContractError> {
+pub(crate) fn raise(context: &mut Context<'_>, new: NewAlert) -> Result<Alert, ContractError> {
     let device = person::caller(context)?;
     let absent = || error::ABSENT.because("no such rule of the caller's link").at("/alert/rule");
     let mut rule = rules::find(context, &new.rule)?.ok_or_else(absent)?;
@@ -56,7 +56,7 @@ pub(super) fn raise(context: &mut Context<'_>, new: NewAlert) -> Result<Alert, C
 }
 
 /// `Ack(alertId)`: by a practitioner whom the patient lets be notified.
-pub(super) fn acknowledge(context: &mut Context<'_>, id: Id) -> Result<Alert, ContractError> {
+pub(crate) fn acknowledge(context: &mut Context<'_>, id: Id) -> Result<Alert, ContractError> {
     let practitioner = person::caller(context)?;
     let mut alert = find(context, &id)?.ok_or_else(absent)?;
     let link = links::find(context, &alert.link)?.ok_or_else(absent)?;
@@ -77,7 +77,7 @@ pub(super) fn acknowledge(context: &mut Context<'_>, id: Id) -> Result<Alert, Co
 }
 
 /// `Escalate(alertId)`: by whoever may see it, once the time to answer has passed again.
-pub(super) fn escalate(context: &mut Context<'_>, id: Id) -> Result<Alert, ContractError> {
+pub(crate) fn escalate(context: &mut Context<'_>, id: Id) -> Result<Alert, ContractError> {
     let mut alert = find(context, &id)?.ok_or_else(absent)?;
     links::visible(context, &alert.link).map_err(|refusal| hide(&refusal))?;
     waits(&alert)?;
@@ -125,7 +125,7 @@ fn save(context: &mut Context<'_>, alert: &Alert) -> Result<(), ContractError> {
 }
 
 /// `ListAlerts(linkId, after, limit)`: oldest first, to whoever may see the link.
-pub(super) fn list(
+pub(crate) fn list(
     context: &mut Context<'_>,
     link: Id,
     after: String,

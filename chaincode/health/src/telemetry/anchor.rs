@@ -26,7 +26,7 @@ pub const AHEAD_MS_MAX: i64 = 15 * 60 * 1000;
 pub const LATE_MS: i64 = 15 * 60 * 1000;
 
 /// `Anchor(batch)`.
-pub(super) fn anchor(context: &mut Context<'_>, new: NewBatch) -> Result<(), ContractError> {
+pub(crate) fn anchor(context: &mut Context<'_>, new: NewBatch) -> Result<(), ContractError> {
     let device = person::caller(context)?;
     let link = links::measuring(context, &device, &new.link)?;
     let now_ms = context.now().saturating_mul(1000);

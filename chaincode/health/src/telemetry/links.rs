@@ -26,7 +26,7 @@ use crate::{
 pub const LINK_SECONDS_MAX: i64 = 366 * 24 * 3600;
 
 /// `LinkDevice(link)`: for a device of the patient's home organisation.
-pub(super) fn propose(context: &mut Context<'_>, new: NewLink) -> Result<Link, ContractError> {
+pub(crate) fn propose(context: &mut Context<'_>, new: NewLink) -> Result<Link, ContractError> {
     let patient = person::caller(context)?;
     let now = context.now();
     if new.until <= now || new.until > now.saturating_add(LINK_SECONDS_MAX) {
@@ -55,7 +55,7 @@ pub(super) fn propose(context: &mut Context<'_>, new: NewLink) -> Result<Link, C
 }
 
 /// `AcceptLink(linkId)`: by the device, which measures one patient at a time.
-pub(super) fn accept(context: &mut Context<'_>, id: Id) -> Result<Link, ContractError> {
+pub(crate) fn accept(context: &mut Context<'_>, id: Id) -> Result<Link, ContractError> {
     let device = person::caller(context)?;
     let mut link = of_device(context, &device, &id)?;
     if link.status != LinkStatus::Proposed || context.now() >= link.until {
@@ -74,7 +74,7 @@ pub(super) fn accept(context: &mut Context<'_>, id: Id) -> Result<Link, Contract
 }
 
 /// `UnlinkDevice(linkId)`: by the patient or the device.
-pub(super) fn end(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn end(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let caller = person::caller(context)?;
     let mut link = find(context, &id)?
         .filter(|l| l.patient == caller.id || l.device == caller.id)
@@ -92,7 +92,7 @@ pub(super) fn end(context: &mut Context<'_>, id: Id) -> Result<(), ContractError
 }
 
 /// `EraseBatches(linkId)`: the vaults delete the link's batches that are not records. The anchors stay.
-pub(super) fn erase_batches(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn erase_batches(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let patient = person::caller(context)?;
     let link = find(context, &id)?.filter(|it| it.patient == patient.id).ok_or_else(absent)?;
     if link.status != LinkStatus::Ended {
@@ -111,7 +111,7 @@ pub(super) fn erase_batches(context: &mut Context<'_>, id: Id) -> Result<(), Con
 /// `EraseFormerBatches(linkId)`: returns false, and changes nothing, if the caller has never moved.
 ///
 /// A former home channel may no longer commit anything, so its vaults read this on the main channel. They check whose link it is.
-pub(super) fn erase_former_batches(
+pub(crate) fn erase_former_batches(
     context: &mut Context<'_>,
     id: Id,
 ) -> Result<bool, ContractError> {
@@ -125,7 +125,7 @@ pub(super) fn erase_former_batches(
 }
 
 /// `ListLinks(after, limit)`: the calling patient's links, including those that have ended.
-pub(super) fn mine(
+pub(crate) fn mine(
     context: &mut Context<'_>,
     after: String,
     limit: u32,

@@ -26,7 +26,7 @@ json_object! {
 }
 
 /// `ListOpenAlerts(after, limit)`: those that the caller may acknowledge. A page covers `limit` patients.
-pub(super) fn list(
+pub(crate) fn list(
     context: &mut Context<'_>,
     after: String,
     limit: u32,

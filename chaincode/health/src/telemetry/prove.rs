@@ -43,7 +43,7 @@ json_object! {
 }
 
 /// `ProveSample(proof)`: to whoever may see the link.
-pub(super) fn prove(
+pub(crate) fn prove(
     context: &mut Context<'_>,
     proof: SampleProof,
 ) -> Result<Proven, ContractError> {
@@ -92,14 +92,14 @@ impl Schema for Chain {
 }
 
 /// `GetLink(linkId)`: to whoever may see the link.
-pub(super) fn chain(context: &mut Context<'_>, id: Id) -> Result<Chain, ContractError> {
+pub(crate) fn chain(context: &mut Context<'_>, id: Id) -> Result<Chain, ContractError> {
     let (link, _) = links::visible(context, &id)?;
     let tip = context.get(&store::tip(&id))?;
     Ok(Chain { link, tip })
 }
 
 /// `ListBatches(linkId, after, limit)`: oldest first, to whoever may see the link.
-pub(super) fn list(
+pub(crate) fn list(
     context: &mut Context<'_>,
     link: Id,
     after: String,

@@ -17,7 +17,7 @@ use crate::{
 };
 
 /// `SetRule(rule)`.
-pub(super) fn set(context: &mut Context<'_>, new: NewRule) -> Result<Rule, ContractError> {
+pub(crate) fn set(context: &mut Context<'_>, new: NewRule) -> Result<Rule, ContractError> {
     let practitioner = person::caller(context)?;
     let link = links::find(context, &new.link)?.ok_or_else(links::absent)?;
     for verb in [Verb::Submit, Verb::Notify] {
@@ -40,7 +40,7 @@ pub(super) fn set(context: &mut Context<'_>, new: NewRule) -> Result<Rule, Contr
 }
 
 /// `EndRule(ruleId)`: by who set it, or by the patient.
-pub(super) fn end(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn end(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let caller = person::caller(context)?;
     let absent = || error::ABSENT.because("no such rule, or none that the caller may end");
     let mut rule = find(context, &id)?.ok_or_else(absent)?;

@@ -77,7 +77,7 @@ json_object! {
 }
 
 /// `Transfer(to, currency, amount)`.
-pub(super) fn transfer(
+pub(crate) fn transfer(
     context: &mut Context<'_>,
     to: Id,
     currency: Currency,
@@ -90,7 +90,7 @@ pub(super) fn transfer(
 }
 
 /// `TransferFrom(transfer)`.
-pub(super) fn transfer_from(
+pub(crate) fn transfer_from(
     context: &mut Context<'_>,
     transfer: TransferFrom,
 ) -> Result<(), ContractError> {
@@ -124,7 +124,7 @@ fn give(context: &mut Context<'_>, from: &Id, to: &Id, money: Money) -> Result<(
 }
 
 /// `Burn(currency, amount)`.
-pub(super) fn burn(
+pub(crate) fn burn(
     context: &mut Context<'_>,
     currency: Currency,
     amount: Amount,
@@ -140,7 +140,7 @@ pub(super) fn burn(
 }
 
 /// `Approve(allowance)`.
-pub(super) fn approve(context: &mut Context<'_>, new: NewAllowance) -> Result<(), ContractError> {
+pub(crate) fn approve(context: &mut Context<'_>, new: NewAllowance) -> Result<(), ContractError> {
     let owner = person::caller(context)?;
     new.currency.check_transferable()?;
     if new.spender == owner.id {
@@ -158,19 +158,19 @@ pub(super) fn approve(context: &mut Context<'_>, new: NewAllowance) -> Result<()
 }
 
 /// `Compact(fold)`.
-pub(super) fn compact(context: &mut Context<'_>, fold: Fold) -> Result<(), ContractError> {
+pub(crate) fn compact(context: &mut Context<'_>, fold: Fold) -> Result<(), ContractError> {
     let owner = person::caller(context)?;
     fold_into(context, &Account::Person(owner.id), &fold)
 }
 
 /// `CompactBurnt(fold)`.
-pub(super) fn compact_burnt(context: &mut Context<'_>, fold: Fold) -> Result<(), ContractError> {
+pub(crate) fn compact_burnt(context: &mut Context<'_>, fold: Fold) -> Result<(), ContractError> {
     person::admin_org(context)?;
     fold_into(context, &Account::Burnt, &fold)
 }
 
 /// `Burnt(currency, limit)`.
-pub(super) fn burnt(
+pub(crate) fn burnt(
     context: &mut Context<'_>,
     currency: Currency,
     limit: u32,
@@ -206,7 +206,7 @@ fn fold_into(
 }
 
 /// `Incoming(currency, limit)`.
-pub(super) fn incoming(
+pub(crate) fn incoming(
     context: &mut Context<'_>,
     currency: Currency,
     limit: u32,
@@ -234,7 +234,7 @@ fn waiting(
 }
 
 /// `BalanceOf(subjectId, currency)`.
-pub(super) fn balance_of(
+pub(crate) fn balance_of(
     context: &mut Context<'_>,
     id: Id,
     currency: Currency,
@@ -252,7 +252,7 @@ pub(super) fn balance_of(
 }
 
 /// `TotalSupply(currency)`.
-pub(super) fn total_supply(
+pub(crate) fn total_supply(
     context: &mut Context<'_>,
     currency: Currency,
 ) -> Result<Balance, ContractError> {

@@ -69,7 +69,7 @@ json_object! {
 }
 
 /// `Hold(hold)`.
-pub(super) fn hold(context: &mut Context<'_>, new: NewHold) -> Result<Hold, ContractError> {
+pub(crate) fn hold(context: &mut Context<'_>, new: NewHold) -> Result<Hold, ContractError> {
     let owner = person::caller(context)?;
     new.currency.check_transferable()?;
     check_amount(new.amount, "/hold/amount")?;
@@ -100,7 +100,7 @@ pub(super) fn hold(context: &mut Context<'_>, new: NewHold) -> Result<Hold, Cont
 }
 
 /// `ReleaseHold(holdId, release)`.
-pub(super) fn release(
+pub(crate) fn release(
     context: &mut Context<'_>,
     id: Id,
     release: Release,

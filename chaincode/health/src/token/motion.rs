@@ -57,7 +57,7 @@ json_object! {
 }
 
 /// `Init(settings)`.
-pub(super) fn init(context: &mut Context<'_>, new: NewSettings) -> Result<Motion, ContractError> {
+pub(crate) fn init(context: &mut Context<'_>, new: NewSettings) -> Result<Motion, ContractError> {
     if find(context)?.is_some() {
         return Err(error::STATE.because("the token is set up already"));
     }
@@ -72,7 +72,7 @@ pub(super) fn init(context: &mut Context<'_>, new: NewSettings) -> Result<Motion
 }
 
 /// `Mint(mint)`.
-pub(super) fn mint(context: &mut Context<'_>, new: NewMoney) -> Result<Motion, ContractError> {
+pub(crate) fn mint(context: &mut Context<'_>, new: NewMoney) -> Result<Motion, ContractError> {
     person::admin_org(context)?;
     new.currency.check_on_ledger("/mint/currency")?;
     if new.amount == Amount::ZERO {

@@ -29,13 +29,13 @@ json_object! {
 }
 
 /// `NextNote()`.
-pub(super) fn next(context: &mut Context<'_>) -> Result<Id, ContractError> {
+pub(crate) fn next(context: &mut Context<'_>) -> Result<Id, ContractError> {
     let owner = person::caller(context)?.id;
     Ok(due(context, &owner)?.0)
 }
 
 /// `WriteNote(noteId, amount)`.
-pub(super) fn write(
+pub(crate) fn write(
     context: &mut Context<'_>,
     id: Id,
     amount: Amount,
@@ -61,13 +61,13 @@ pub(super) fn write(
 }
 
 /// `Note(noteId)`.
-pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Note, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, id: Id) -> Result<Note, ContractError> {
     let owner = person::caller(context)?.id;
     context.get(&keys::note(&owner, &id))?.ok_or_else(absent)
 }
 
 /// `RedeemNote()`. Outside a circle the note is of this very channel, and its money comes back.
-pub(super) fn redeem(context: &mut Context<'_>) -> Result<Note, ContractError> {
+pub(crate) fn redeem(context: &mut Context<'_>) -> Result<Note, ContractError> {
     let owner = person::caller(context)?.id;
     let (id, count) = due(context, &owner)?;
     let parent = circle::parent(context.channel_id()).map(str::to_owned);

@@ -22,7 +22,7 @@ json_object! {
 }
 
 /// `TransferOnce(id, to, amount)`.
-pub(super) fn transfer(
+pub(crate) fn transfer(
     context: &mut Context<'_>,
     id: Id,
     to: Id,
@@ -32,7 +32,7 @@ pub(super) fn transfer(
 }
 
 /// `BurnOnce(id, amount)`.
-pub(super) fn burn(
+pub(crate) fn burn(
     context: &mut Context<'_>,
     id: Id,
     amount: Amount,

@@ -78,7 +78,7 @@ pub fn statement(network: &str, receipt: &NewReceipt) -> Vec<u8> {
 }
 
 /// `RecordReceipt(receipt)`.
-pub(super) fn record(context: &mut Context<'_>, new: NewReceipt) -> Result<Receipt, ContractError> {
+pub(crate) fn record(context: &mut Context<'_>, new: NewReceipt) -> Result<Receipt, ContractError> {
     let caller = person::caller(context)?;
     if caller.id != new.payer && caller.id != new.payee {
         return Err(error::ABSENT.because("the caller is neither payer nor payee"));
@@ -125,7 +125,7 @@ fn verify(who: &Subject, message: &[u8], signature: &str, at: &str) -> Result<()
 }
 
 /// `Receipt(receiptId)`.
-pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Receipt, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, id: Id) -> Result<Receipt, ContractError> {
     let caller = person::caller(context)?;
     let found: Option<Receipt> = context.get(&keys::receipt(&id))?;
     let found = found.filter(|r| r.receipt.payer == caller.id || r.receipt.payee == caller.id);

@@ -30,7 +30,7 @@ json_object! {
 }
 
 /// `Statement(currency, after, limit)`.
-pub(super) fn statement(
+pub(crate) fn statement(
     context: &mut Context<'_>,
     currency: Currency,
     after: String,

@@ -28,7 +28,7 @@ use crate::{
 };
 
 /// `CreatePlan(plan)`; transient `outcomes` of its claims.
-pub(in crate::claims) fn create(
+pub(crate) fn create(
     context: &mut Context<'_>,
     new: NewPaymentPlan,
 ) -> Result<PaymentPlan, ContractError> {
@@ -162,10 +162,7 @@ fn hospital_payee(
 }
 
 /// `AcceptPlan(planId)`.
-pub(in crate::claims) fn accept(
-    context: &mut Context<'_>,
-    id: Id,
-) -> Result<PaymentPlan, ContractError> {
+pub(crate) fn accept(context: &mut Context<'_>, id: Id) -> Result<PaymentPlan, ContractError> {
     let (key, mut plan) = proposed_to_caller(context, &id)?;
     plan.status = PlanStatus::Active;
     context.put(&key, &plan)?;
@@ -174,10 +171,7 @@ pub(in crate::claims) fn accept(
 }
 
 /// `DeclinePlan(planId)`: the claims can then be put into another one.
-pub(in crate::claims) fn decline(
-    context: &mut Context<'_>,
-    id: Id,
-) -> Result<PaymentPlan, ContractError> {
+pub(crate) fn decline(context: &mut Context<'_>, id: Id) -> Result<PaymentPlan, ContractError> {
     let (key, mut plan) = proposed_to_caller(context, &id)?;
     plan.status = PlanStatus::Declined;
     for id in &plan.terms.claims {

@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// `PayInstallment(payment)`: the next one, exactly, once.
-pub(in crate::claims) fn pay_installment(
+pub(crate) fn pay_installment(
     context: &mut Context<'_>,
     payment: Payment,
 ) -> Result<PaymentPlan, ContractError> {
@@ -40,7 +40,7 @@ pub(in crate::claims) fn pay_installment(
 }
 
 /// `RecordInstalment(payment)`: by the creditor's organisation, which gives up its demand with it.
-pub(in crate::claims) fn record(
+pub(crate) fn record(
     context: &mut Context<'_>,
     payment: ReceivedInstalment,
 ) -> Result<PaymentPlan, ContractError> {
@@ -62,7 +62,7 @@ pub(in crate::claims) fn record(
 }
 
 /// `RefundInstalments(planId, amount)`: exactly what is overpaid. CARE comes from the caller's account.
-pub(in crate::claims) fn refund(
+pub(crate) fn refund(
     context: &mut Context<'_>,
     id: Id,
     amount: u64,
@@ -136,7 +136,7 @@ fn settle(
 }
 
 /// `MarkLate(planId, number)`.
-pub(in crate::claims) fn mark_late(
+pub(crate) fn mark_late(
     context: &mut Context<'_>,
     id: Id,
     number: u32,
@@ -157,10 +157,7 @@ pub(in crate::claims) fn mark_late(
 }
 
 /// `Default(planId)`: the whole rest is due now.
-pub(in crate::claims) fn default(
-    context: &mut Context<'_>,
-    id: Id,
-) -> Result<PaymentPlan, ContractError> {
+pub(crate) fn default(context: &mut Context<'_>, id: Id) -> Result<PaymentPlan, ContractError> {
     let (key, mut plan) = running_of_caller(context, &id)?;
     if plan.status == PlanStatus::Defaulted || !in_default(&plan.instalments) {
         return Err(error::STATE.because("fewer than three instalments are late"));

@@ -5,7 +5,7 @@
 //! for it in time share it, if theirs is the value that most of them vouch for.
 
 pub(crate) mod fact;
-mod reward;
+pub(crate) mod reward;
 
 use std::collections::BTreeMap;
 
@@ -25,7 +25,6 @@ use crate::{
 
 pub use fact::Fact;
 pub use reward::{NewVerification, Verification};
-pub(super) use reward::{ask, settle};
 
 /// Most organisations that vouch for one fact of a practitioner.
 pub const ATTESTING_MAX: usize = 64;
@@ -91,7 +90,7 @@ json_object! {
 }
 
 /// `AttestProvider(attestation)`: again to change or renew it.
-pub(super) fn attest(
+pub(crate) fn attest(
     context: &mut Context<'_>,
     new: NewAttestation,
 ) -> Result<Attestation, ContractError> {
@@ -131,7 +130,7 @@ pub(super) fn attest(
 }
 
 /// `DisputeAttestation(providerId, fact, org)`.
-pub(super) fn dispute(
+pub(crate) fn dispute(
     context: &mut Context<'_>,
     provider: Id,
     fact: Fact,
@@ -154,7 +153,7 @@ pub(super) fn dispute(
 }
 
 /// `Directory(after, limit)`.
-pub(super) fn list(
+pub(crate) fn list(
     context: &mut Context<'_>,
     after: String,
     limit: u32,

@@ -59,7 +59,7 @@ json_object! {
 }
 
 /// `AskVerification(verification)`.
-pub(in crate::identity) fn ask(
+pub(crate) fn ask(
     context: &mut Context<'_>,
     new: NewVerification,
 ) -> Result<Verification, ContractError> {
@@ -87,10 +87,7 @@ pub(in crate::identity) fn ask(
 }
 
 /// `SettleVerification(verificationId)`: by anyone, once the time is over; what cannot be shared evenly goes back.
-pub(in crate::identity) fn settle(
-    context: &mut Context<'_>,
-    id: Id,
-) -> Result<Verification, ContractError> {
+pub(crate) fn settle(context: &mut Context<'_>, id: Id) -> Result<Verification, ContractError> {
     person::caller(context)?;
     let key = keys::verification(&id);
     let found: Option<Verification> = context.get(&key)?;

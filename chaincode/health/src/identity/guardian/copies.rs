@@ -27,7 +27,7 @@ struct Copied {
 }
 
 /// `ProveGuardianship(guardianship)`.
-pub(in crate::identity) fn prove(
+pub(crate) fn prove(
     context: &mut Context<'_>,
     guardianship: Guardian,
 ) -> Result<(), ContractError> {

@@ -11,7 +11,7 @@
 //! decision, the list of recipients and the vault treat it as any other. Its end is a number that each decision compares with
 //! the transaction's time: on the 18th birthday nothing has to run. Ending it earlier revokes the permits that the guardian gave.
 
-pub(super) mod copies;
+pub(crate) mod copies;
 pub(crate) mod grants;
 pub(crate) mod limits;
 mod model;
@@ -49,7 +49,7 @@ pub const DAYS_MAX: u32 = 3653;
 const DAY: i64 = 24 * 3600;
 
 /// `AddGuardian(guardian)`.
-pub(super) fn add(context: &mut Context<'_>, new: NewGuardian) -> Result<Guardian, ContractError> {
+pub(crate) fn add(context: &mut Context<'_>, new: NewGuardian) -> Result<Guardian, ContractError> {
     let org = person::admin_org(context)?;
     let absent = |at: &str| error::ABSENT.because("no such patient").at(format!("/guardian/{at}"));
     let patient = person::patient(context, &new.patient)?.ok_or_else(|| absent("patient"))?;
@@ -126,7 +126,7 @@ fn check(new: &NewGuardian, now: i64) -> Result<(), ContractError> {
 }
 
 /// `ApproveGuardian(patientId, guardianId)`.
-pub(super) fn approve(
+pub(crate) fn approve(
     context: &mut Context<'_>,
     patient: Id,
     guardian: Id,
@@ -166,7 +166,7 @@ fn has_lapsed(context: &mut Context<'_>, proposal: &Guardian) -> Result<bool, Co
 }
 
 /// `AcceptGuardian(patientId)`.
-pub(super) fn accept(context: &mut Context<'_>, patient: Id) -> Result<Guardian, ContractError> {
+pub(crate) fn accept(context: &mut Context<'_>, patient: Id) -> Result<Guardian, ContractError> {
     let caller = person::caller(context)?;
     let mut found = open(context, &patient, &caller.id)?;
     if !found.is_approved() || found.accepted.is_some() {
@@ -185,7 +185,7 @@ pub(super) fn accept(context: &mut Context<'_>, patient: Id) -> Result<Guardian,
 }
 
 /// `EndGuardian(patientId, guardianId)`.
-pub(super) fn end(
+pub(crate) fn end(
     context: &mut Context<'_>,
     patient: Id,
     guardian: Id,
@@ -253,7 +253,7 @@ fn finish(context: &mut Context<'_>, mut found: Guardian) -> Result<Guardian, Co
 /// `Guardians(patientId)`: for the patient, their guardians and administrators.
 ///
 /// An organisation that does not hold the channel sees only the guardians that it appointed.
-pub(super) fn list(context: &mut Context<'_>, patient: Id) -> Result<Vec<Guardian>, ContractError> {
+pub(crate) fn list(context: &mut Context<'_>, patient: Id) -> Result<Vec<Guardian>, ContractError> {
     let guardians = all(context, &patient)?;
     if context.caller()?.role() == Some(Role::Admin.as_str()) {
         let org = person::admin_org(context)?.msp;
@@ -269,7 +269,7 @@ pub(super) fn list(context: &mut Context<'_>, patient: Id) -> Result<Vec<Guardia
 }
 
 /// `Wards()`: for whom the caller may act now.
-pub(super) fn wards(context: &mut Context<'_>) -> Result<Vec<Guardian>, ContractError> {
+pub(crate) fn wards(context: &mut Context<'_>) -> Result<Vec<Guardian>, ContractError> {
     let caller = person::caller(context)?;
     let listed = page::whole(context, "ward", &[caller.id.as_str()])?;
     let mut wards = Vec::new();

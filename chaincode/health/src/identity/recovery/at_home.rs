@@ -40,10 +40,7 @@ impl Replacement {
 }
 
 /// `ConfirmRecovery(patientId)`: idempotent. Returns whether this channel's part is done.
-pub(in crate::identity) fn confirm(
-    context: &mut Context<'_>,
-    id: Id,
-) -> Result<bool, ContractError> {
+pub(crate) fn confirm(context: &mut Context<'_>, id: Id) -> Result<bool, ContractError> {
     let (wanted, key) = (Replacement::by_caller(context, &id)?, keys::recovered(&id));
     if is_at_home(context) {
         placement::check_patient(context, &id)?;

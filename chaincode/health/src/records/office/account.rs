@@ -36,7 +36,7 @@ json_object! {
 }
 
 /// `Account(patientId)`: for the patient, their hospital's clinicians and officers, and who has a permit or lost it with the closure.
-pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<PatientAccount, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>, id: Id) -> Result<PatientAccount, ContractError> {
     let (caller, patient, now) =
         (person::caller(context)?, closing::patient(context, &id)?, context.now());
     let closure = closing::current(context, &patient)?;

@@ -26,7 +26,7 @@ struct Parties {
 }
 
 /// `Close(closure)`: idempotent.
-pub(super) fn close(
+pub(crate) fn close(
     context: &mut Context<'_>,
     terms: NewClosure,
 ) -> Result<ClosureProgress, ContractError> {
@@ -58,7 +58,7 @@ fn conflict(other: &Closure) -> ContractError {
 }
 
 /// `Reopen(patientId)`: idempotent. One officer is enough, because a mistake must not wait. Revoked grants stay revoked.
-pub(super) fn reopen(context: &mut Context<'_>, id: Id) -> Result<ClosureProgress, ContractError> {
+pub(crate) fn reopen(context: &mut Context<'_>, id: Id) -> Result<ClosureProgress, ContractError> {
     let (actor, patient) = (person::caller(context)?, patient(context, &id)?);
     if !is_officer_of(context, &actor, &patient)? {
         return Err(error::FOREIGN

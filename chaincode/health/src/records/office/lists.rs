@@ -36,7 +36,7 @@ json_object! {
 }
 
 /// `Records(patientId, after, limit, order)`. Withdrawn records are not in their patient's index, and come last.
-pub(super) fn of_patient(
+pub(crate) fn of_patient(
     context: &mut Context<'_>,
     patient: Id,
     after: String,
@@ -70,7 +70,7 @@ pub(super) fn of_patient(
 }
 
 /// `Written(after, limit)`: a page looks at `limit` records, so it can be short or empty before the end.
-pub(super) fn written(
+pub(crate) fn written(
     context: &mut Context<'_>,
     after: String,
     limit: u32,

@@ -20,7 +20,7 @@ use crate::{
 };
 
 /// `Sign(request)`: idempotent. A request that has expired or was used begins again with one signature.
-pub(super) fn sign(
+pub(crate) fn sign(
     context: &mut Context<'_>,
     mut terms: NewOfficeRequest,
 ) -> Result<OfficeRequest, ContractError> {
@@ -49,7 +49,7 @@ pub(super) fn sign(
 }
 
 /// `Open(recordId, requestId)`. Consent, hiding, retraction and the patient's suspension make no difference.
-pub(super) fn open(
+pub(crate) fn open(
     context: &mut Context<'_>,
     id: Id,
     request: Id,

@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// `Appoint(subjectId)`: idempotent. A registrar can create users, so one organisation must not be able to appoint two officers.
-pub(super) fn appoint(context: &mut Context<'_>, id: Id) -> Result<Officer, ContractError> {
+pub(crate) fn appoint(context: &mut Context<'_>, id: Id) -> Result<Officer, ContractError> {
     let caller = person::admin_org(context)?.msp;
     let person = person::find(context, &id)?.filter(|it| it.role == Role::Auditor && it.active);
     let hospital = person
@@ -51,7 +51,7 @@ pub(super) fn appoint(context: &mut Context<'_>, id: Id) -> Result<Officer, Cont
 }
 
 /// `Dismiss(subjectId)`.
-pub(super) fn dismiss(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+pub(crate) fn dismiss(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let hospital = person::admin_org(context)?.msp;
     let mut office = office::get(context, &hospital)?;
     let place = office.officers.iter().position(|it| it.subject == id);
@@ -65,7 +65,7 @@ pub(super) fn dismiss(context: &mut Context<'_>, id: Id) -> Result<(), ContractE
 }
 
 /// `AddKeys(keys)`.
-pub(super) fn add_keys(
+pub(crate) fn add_keys(
     context: &mut Context<'_>,
     new: OfficeKeys,
 ) -> Result<Office, ContractError> {
@@ -84,7 +84,7 @@ pub(super) fn add_keys(
 }
 
 /// `Get()`.
-pub(super) fn get(context: &mut Context<'_>) -> Result<Office, ContractError> {
+pub(crate) fn get(context: &mut Context<'_>) -> Result<Office, ContractError> {
     let org = office::acting_org(context)?;
     office::get(context, &org)
 }

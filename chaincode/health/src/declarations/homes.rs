@@ -1,0 +1,101 @@
+//! The functions of the contract `homes`.
+
+use carecord_chaincode::codes;
+
+use super::Audit::{Query, Unlogged};
+use super::Reason::{NoChangeOfRights, NoPatient};
+use super::declare;
+use crate::common_events::SUBJECT_REGISTERED;
+use crate::error::{ABSENT, LIMIT, ORG, STATE, TAKEN};
+use crate::homes::route::Route::{Any, Main};
+use crate::homes::{notices, objects, registry, witnesses};
+
+declare! {
+    contract homes: "hospitals' home channels, and the patients whose care is on them";
+
+    submit Agree(hospital, witnesses) => registry::agree {
+        description: "agrees to a home channel, first as its hospital and then as each of its two witnesses",
+        roles: [Admin],
+        route: Main,
+        audit: Unlogged(NoPatient),
+        errors: [ORG, ABSENT, STATE, codes::VALUE],
+    }
+
+    submit RegisterPatient(subjectId, keyHash) => registry::register_patient {
+        description: "registers a patient of a hospital with a home channel: call it there first, then on the main channel",
+        roles: [Admin],
+        route: Any,
+        audit: Unlogged(NoChangeOfRights),
+        errors: [ORG, STATE, TAKEN],
+        events: [SUBJECT_REGISTERED],
+    }
+
+    submit ReplaceWitness(hospital, old, new) => witnesses::replace {
+        description: "agrees to replace a witness, first as the hospital and then as the new witness and the one that stays",
+        roles: [Admin],
+        route: Main,
+        audit: Unlogged(NoPatient),
+        errors: [ORG, ABSENT, STATE, codes::VALUE],
+    }
+
+    submit FinishReplacement(hospital, missing) => witnesses::finish {
+        description: "reports as a new witness that its vault is filled, and how many items it could not recover",
+        roles: [Admin],
+        route: Main,
+        audit: Unlogged(NoPatient),
+        errors: [ORG, ABSENT],
+    }
+
+    submit Post(hospital, topic, text) => notices::post {
+        description: "replaces the caller's notice to the other holders of a home channel",
+        roles: [Admin],
+        route: Main,
+        audit: Unlogged(NoPatient),
+        errors: [ORG, ABSENT, STATE, codes::VALUE],
+    }
+
+    evaluate Notices(hospital) => notices::list {
+        description: "lists the notices of a home channel's holders",
+        roles: [Admin],
+        route: Main,
+        audit: Query,
+        errors: [ABSENT],
+    }
+
+    evaluate Residents(hospital, after) => registry::residents {
+        description: "lists the patients on a hospital's home channel",
+        roles: [Admin],
+        route: Main,
+        audit: Query,
+        errors: [codes::VALUE],
+    }
+
+    evaluate ListAll() => registry::list_all {
+        description: "lists the home channels, including those that are not open yet",
+        roles: Anyone,
+        route: Main,
+        audit: Query,
+    }
+
+    evaluate List() => registry::list {
+        description: "lists the open home channels",
+        roles: Anyone,
+        route: Main,
+        audit: Query,
+    }
+
+    evaluate ChannelOf(patientId) => registry::channel_of {
+        description: "returns the name of the channel that has a patient's care",
+        roles: Anyone,
+        route: Any,
+        audit: Query,
+    }
+
+    evaluate Find(kind, prefix, digest) => objects::find {
+        description: "returns a proof if this channel has the object whose id matches a prefix and a hash",
+        roles: Anyone,
+        route: Any,
+        audit: Query,
+        errors: [LIMIT, codes::VALUE],
+    }
+}
