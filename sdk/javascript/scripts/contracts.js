@@ -1,8 +1,8 @@
 // From the metadata of the health contracts to the two files that make their calls.
 
 import { grouped } from "../src/health/chart.js";
-import { careTables } from "./care-tables.js";
 import { python } from "./python.js";
+import { tableModules } from "./tables.js";
 
 /**
  * @typedef {object} Schema
@@ -26,7 +26,7 @@ const RELEASED_NAMES = { ClaimsReason: "ClaimsReason143" };
 
 /** @param {Metadata} metadata @returns {Record<string, string>} by path */
 export const generated = (metadata) => ({
-  "src/care/tables.js": careTables(),
+  ...tableModules(),
   "src/health/functions.js": functions(metadata),
   "src/health/model.d.ts": new Model(metadata).text(),
   "../python/carecord/model.py": python(metadata),

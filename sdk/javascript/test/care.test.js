@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { careTables } from "../scripts/care-tables.js";
+import { tableModules } from "../scripts/tables.js";
 import { digest } from "../src/care/digest.js";
 import * as care from "../src/care/index.js";
 import { inputOf, mutations, vectors } from "./charts.js";
@@ -29,11 +29,10 @@ for (const vector of vectors())
     assert.deepEqual(vector, before);
   });
 
-test("the tables are those of the Rust model", () => {
-  assert.ok(
-    readFileSync(new URL("../src/care/tables.js", import.meta.url), "utf8") === careTables(),
-    "run `npm run generate`",
-  );
+test("the tables of both models are those of the data files", () => {
+  for (const [path, text] of Object.entries(tableModules())) {
+    assert.ok(readFileSync(new URL(`../${path}`, import.meta.url), "utf8") === text, `${path}: run \`make reference\``);
+  }
 });
 
 test("the digest is SHA-256 twice, at every length", () => {

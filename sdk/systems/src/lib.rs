@@ -14,6 +14,8 @@ mod facade;
 mod question;
 mod resource;
 mod sync;
+#[rustfmt::skip]
+mod tables;
 
 use carecord_client::error::Outcome;
 use carecord_client::session::{from_sdk, retry};

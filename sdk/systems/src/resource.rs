@@ -8,12 +8,10 @@ use carecord_sdk::card::Card;
 use carecord_sdk::fhir::{date, find};
 use serde_json::Value;
 
-/// Fields that name the patient whom a resource is about.
-pub(crate) const ABOUT: [&str; 5] = ["subject", "patient", "beneficiary", "for", "individual"];
+pub(crate) use crate::tables::{ABOUT, REOPENED_ID};
+
 /// Security labels of HL7's ActCode system that mean "not to be disclosed to the patient".
 const NOT_FOR_PATIENT: [&str; 3] = ["NOPAT", "TBOO", "PHY"];
-/// The id under which a result that is preliminary again contains its last final version.
-pub(crate) const REOPENED_ID: &str = "carecord-reopened";
 
 /// Patients hold the keys to their records, so such a resource must not get into one.
 pub(crate) fn is_not_for_patient(resource: &Value) -> bool {

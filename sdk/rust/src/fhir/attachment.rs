@@ -7,11 +7,7 @@ use encoding_rs::{Encoding, WINDOWS_1252};
 use serde_json::Value;
 
 use super::markup;
-
-/// Elements of the type Attachment, besides choices such as `valueAttachment` and a Media's `content`.
-const ELEMENTS: [&str; 3] = ["attachment", "presentedForm", "photo"];
-/// A document declares its character set within this many bytes.
-const HEAD_BYTES: usize = 1024;
+use crate::fhir::tables::{ATTACHMENT_ELEMENTS, HEAD_BYTES};
 
 /// Why an attachment has no text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -41,7 +37,7 @@ fn collect<'a>(value: &'a Value, is_attachment: bool, found: &mut Vec<&'a Value>
         Value::Object(_) if is_attachment || value["resourceType"] == "Binary" => found.push(value),
         Value::Object(fields) => {
             for (name, field) in fields {
-                let is_attachment = ELEMENTS.contains(&name.as_str())
+                let is_attachment = ATTACHMENT_ELEMENTS.contains(&name.as_str())
                     || name.ends_with("Attachment")
                     || (name == "content" && value["resourceType"] == "Media");
                 collect(field, is_attachment, found);

@@ -2,13 +2,7 @@
 
 mod entities;
 
-/// Elements that do not separate words. `content` and `linkHtml` belong to CDA.
-const INLINE: &str =
-    "a abbr b big cite code content em font i linkhtml mark small span strong sub tt u wbr";
-/// Elements whose content is code, which ends only at their end tag.
-const CODE: [&str; 2] = ["script", "style"];
-/// Attributes that hold text for readers. `value` is read only in XML, where FHIR and CDA keep their values in it.
-const READ: [&str; 3] = ["alt", "displayName", "value"];
+use crate::fhir::tables::{CODE_ELEMENTS, INLINE, READ_ATTRIBUTES};
 
 /// A piece of markup. Comments, declarations and the content of scripts and style sheets are left out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,7 +48,7 @@ pub fn text(markup: &str) -> String {
             Token::Start { name, attributes, .. } => {
                 is_html |= ["html", "div"].iter().any(|it| name.eq_ignore_ascii_case(it));
                 text.push_str(separator(name, true));
-                let read = READ.iter().filter(|it| **it != "value" || !is_html);
+                let read = READ_ATTRIBUTES.iter().filter(|it| **it != "value" || !is_html);
                 for value in read.filter_map(|it| attribute(attributes, it)) {
                     text.extend([" ", &entities::decoded(value), " "]);
                 }
@@ -98,7 +92,7 @@ fn token(markup: &str) -> (Option<Token<'_>>, &str) {
     let name_end = tag.find(|it: char| it.is_whitespace() || it == '/').unwrap_or(tag.len());
     let (name, attributes) = tag.split_at(name_end);
     let (name, is_empty) = (name.rsplit(':').next().unwrap_or(name), tag.ends_with('/'));
-    match CODE.iter().find(|it| name.eq_ignore_ascii_case(it)) {
+    match CODE_ELEMENTS.iter().find(|it| name.eq_ignore_ascii_case(it)) {
         Some(code) if !is_end && !is_empty => (None, after_code(code, rest)),
         Some(_) => (None, rest),
         None if is_end => (Some(Token::End(name)), rest),

@@ -19,6 +19,8 @@ pub mod markup;
 pub mod read;
 pub mod reasons;
 pub mod response;
+#[rustfmt::skip]
+mod tables;
 
 /// Why a resource cannot be read.
 #[derive(Debug, thiserror::Error)]

@@ -17,11 +17,7 @@ use super::status::{ENTERED_IN_ERROR, FORBIDDEN, Phase};
 use super::text::{Code, codes, concept_name, joined};
 use super::topic::Topic;
 use crate::resource::{at, texts};
-
-/// The most warnings that one drug gets for one code, word or class.
-const MATCHES_MAX: usize = 20;
-/// An allergen's name with one of these words points elsewhere, or names a whole group of drugs.
-const VAGUE: &str = "see,siehe,antibiotic,antibiotics,antibiotika,various,multiple,several,other,unknown,unspecified";
+use crate::tables::{MATCHES_MAX, VAGUE};
 
 /// Indexed by their marks, so that checking a drug does not go through all of them.
 pub(super) struct Allergens<'e, 'a> {

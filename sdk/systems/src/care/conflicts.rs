@@ -20,16 +20,11 @@ use super::timeline::confirmed;
 use super::topic::Topic;
 use super::when::{When, day, day_of};
 use crate::resource::word;
+use crate::tables::{ALLERGY_KINDS, QUOTED_MAX};
 pub(super) use critical::critical_results;
 pub(super) use denials::{denials, is_denial};
 pub(super) use medication::of_drugs;
 pub(super) use retractions::retractions;
-
-/// The most entries that one alert quotes for each side. It implicates all of them.
-const QUOTED_MAX: usize = 5;
-/// SNOMED CT's codes for kinds of allergy, such as "allergy to food", which name no substance.
-const ALLERGY_KINDS: &str = "59037007 235719002 255620007 373873005 414285001 418038007 418471000 419511003 420134006 \
-    426232007 609328004";
 
 /// Among the allergies or the problems.
 pub(super) fn standing<'a>(entries: &[Entry<'a>]) -> Vec<Alert<'a>> {

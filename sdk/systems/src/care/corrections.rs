@@ -10,11 +10,7 @@ use super::text::joined;
 use super::topic::Topic;
 use super::when::When;
 use crate::resource::{REOPENED_ID, items, word};
-
-/// The statuses of a result, in the order in which they follow.
-const STAGES: [&str; 7] =
-    ["registered", "partial", "preliminary", "final", "appended", "amended", "corrected"];
-const CORRECTED: [&str; 2] = ["amended", "corrected"];
+use crate::tables::{CORRECTED, STAGES};
 
 pub(super) fn apply(entries: &mut [Entry<'_>]) {
     replace_versions(entries);

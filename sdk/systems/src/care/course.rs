@@ -7,17 +7,8 @@ use super::drugs::{is_among, words};
 use super::entry::Entry;
 use super::when::When;
 use crate::resource::{at, texts, word};
+use crate::tables::{HOURS, HOURS_MAX};
 
-/// The hours in each unit of time.
-const HOURS: [(&str, &str); 5] = [
-    ("h hour hours", "1"),
-    ("d day days", "24"),
-    ("wk week weeks", "168"),
-    ("mo month months", "720"),
-    ("a year years", "8760"),
-];
-/// A longer duration is a placeholder.
-const HOURS_MAX: i64 = 1_000_000;
 const HOUR_S: i64 = 3600;
 
 pub(super) fn dosages(resource: &Value) -> Vec<&Value> {

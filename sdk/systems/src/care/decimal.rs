@@ -6,12 +6,7 @@ use std::fmt;
 use serde::{Serialize, Serializer};
 use serde_json::Value;
 
-/// A number with more leading or trailing zeros than this is written with an exponent.
-const ZEROS_MAX: usize = 20;
-/// The JSON parser keeps this many digits of a fraction. In a longer one it can change the last digits.
-const EXACT_DIGITS_MAX: usize = 15;
-/// What is shown of such a number.
-const ROUNDED_DIGITS: usize = 10;
+use crate::tables::{EXACT_DIGITS_MAX, ROUNDED_DIGITS, ZEROS_MAX};
 
 /// The value is `0.DIGITS × 10^point`.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -8,13 +8,7 @@ use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
 
 use super::text::{Code, joined};
-
-/// A shorter word, such as a unit or the letter of a vitamin, does not identify a substance by itself.
-const NAME_LETTERS_MIN: usize = 4;
-/// A word with at least this many letters is compared without a last vowel, which differs between languages.
-const STEM_LETTERS_MIN: usize = 7;
-/// German joins these to the name of the substance.
-const COMPOUND_ENDS: [&str; 4] = ["allergien", "allergie", "unvertraglichkeit", "intoleranz"];
+use crate::tables::{COMPOUND_ENDS, NAME_LETTERS_MIN, STEM_LETTERS_MIN};
 
 static TABLE: LazyLock<Table> = LazyLock::new(|| {
     serde_json::from_str(include_str!("../../definitions/drug-classes.json"))

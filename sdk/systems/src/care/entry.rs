@@ -15,33 +15,12 @@ use super::when::When;
 use crate::chart::{Item, Role};
 use crate::resource::{items, texts, word};
 use parts::Attachment;
+
+use crate::tables::{ADMINISTRATIVE, EVENT_DATES};
 pub(super) use source::Source;
 
-/// Fields that say who recorded a fact, where and when, and nothing about the patient's health.
-/// **Every other field is clinical:** it is shown, and entries that differ in it are never merged.
-const ADMINISTRATIVE: &str = "resourceType meta language text contained identifier masterIdentifier groupIdentifier subject \
-    patient encounter context recorder asserter requester performer resultsInterpreter informationSource author authenticator \
-    attester custodian recordedDate authoredOn dateAsserted recorded recordedOn issued basedOn insurance account \
-    serviceProvider participant eventHistory primarySource instantiatesCanonical instantiatesUri";
 /// The label of the codes' own names, where they differ from the entry's.
 pub(super) const CODED_AS: &str = "coded as";
-/// When the fact itself happened.
-const EVENT_DATES: [&str; 14] = [
-    "effectiveDateTime",
-    "effectiveInstant",
-    "effectivePeriod.start",
-    "effectivePeriod.end",
-    "occurrenceDateTime",
-    "performedDateTime",
-    "performedPeriod.start",
-    "onsetDateTime",
-    "onsetPeriod.start",
-    "period.start",
-    "whenHandedOver",
-    "timingDateTime",
-    "dateTime",
-    "date",
-];
 
 #[derive(Clone, Serialize)]
 pub(super) struct Entry<'a> {

@@ -4,55 +4,9 @@ use serde_json::Value;
 
 use super::drugs::{has_phrase, words};
 use super::text::{codes, concept_name, joined, other_name};
-
-/// HL7's ObservationInterpretation codes, the most urgent first.
-const FLAGS: [(&str, &str); 27] = [
-    ("HH", "critically high"),
-    ("LL", "critically low"),
-    ("AA", "critically abnormal"),
-    ("HU", "very high"),
-    ("LU", "very low"),
-    ("H", "high"),
-    ("L", "low"),
-    ("HX", "above the threshold"),
-    ("LX", "below the threshold"),
-    ("A", "abnormal"),
-    (">", "above the measurable range"),
-    ("<", "below the measurable range"),
-    ("U", "significantly increased"),
-    ("D", "significantly decreased"),
-    ("POS", "positive"),
-    ("DET", "detected"),
-    ("RR", "reactive"),
-    ("R", "resistant"),
-    ("NS", "not susceptible"),
-    ("I", "intermediate"),
-    ("IND", "indeterminate"),
-    ("E", "equivocal"),
-    ("NEG", "negative"),
-    ("ND", "not detected"),
-    ("NR", "non-reactive"),
-    ("S", "susceptible"),
-    ("N", "normal"),
-];
-/// Parts of the URIs and OIDs under which HL7 has published those codes, in lower case.
-const FLAG_SYSTEMS: [&str; 6] = [
-    "observationinterpretation",
-    "observation-interpretation",
-    "v2-0078",
-    "v2/0078",
-    "2.16.840.1.113883.5.83",
-    "2.16.840.1.113883.12.78",
-];
-const CRITICAL_CODES: [&str; 3] = ["HH", "LL", "AA"];
-const CRITICAL_WORDS: &str = "critical,critically,panic,kritisch";
-const NOT_CRITICAL: &str = "not critical,not critically,non critical,no critical,no panic,not panic,not a critical,nicht kritisch";
-/// Codes that the word "critical" beside them makes more precise. It contradicts the others.
-const ABNORMAL_CODES: [&str; 12] =
-    ["H", "L", "HU", "LU", "HX", "LX", "A", ">", "<", "POS", "DET", "RR"];
-/// A flag without HL7's code is understood if it has one of these words.
-const FLAG_WORDS: &str = "critical,critically,panic,high,low,normal,abnormal,above,below,elevated,raised,increased,decreased,\
-    positive,negative,detected,reactive,resistant,susceptible,sensitive,intermediate,indeterminate,equivocal,within";
+use crate::tables::{
+    ABNORMAL_CODES, CRITICAL_CODES, CRITICAL_WORDS, FLAG_SYSTEMS, FLAG_WORDS, FLAGS, NOT_CRITICAL,
+};
 
 pub(super) struct Flag {
     pub(super) text: String,

@@ -11,16 +11,7 @@ use super::subject::{has_other_number, other_person};
 use super::topic::Topic;
 use crate::chart::{Missing, Reason};
 use crate::resource::{at, items, texts, word};
-
-/// The LOINC codes of a document's sections, what they list, and the topic and type of their entries.
-const SECTIONS: [(&str, &str, Topic, &str); 3] = [
-    ("48765-2", "allergies", Topic::Allergy, "AllergyIntolerance"),
-    ("10160-0", "medications", Topic::Medication, "MedicationStatement"),
-    ("11450-4", "problems", Topic::Problem, "Condition"),
-];
-/// A narrative with only these words lists nothing.
-const EMPTY_WORDS: &str = "no none not known nka nkda information available data recorded documented on file for this \
-    section active current drug allergy allergies medication medications problem problems";
+use crate::tables::{EMPTY_WORDS, SECTIONS};
 
 /// Each record's gaps once.
 pub(super) fn gaps(entries: &[Entry<'_>]) -> Vec<Missing> {
@@ -91,7 +82,7 @@ fn uncoded(entry: &Entry<'_>, is_coded: impl Fn(Topic) -> bool) -> Vec<(String, 
         let (_, what, topic, kind) = SECTIONS.iter().find(|(code, ..)| codes.contains(code))?;
         let is_only_text = says_something(entry, section)
             && section.get("emptyReason").is_none()
-            && !is_coded(*topic);
+            && !is_coded(section_topic(topic));
         let lacks_entry =
             items(&section["entry"]).iter().any(|it| entry.writer.resolve(it).is_none());
         let text = match lacks_entry {
@@ -103,6 +94,18 @@ fn uncoded(entry: &Entry<'_>, is_coded: impl Fn(Topic) -> bool) -> Vec<(String, 
         (is_only_text || lacks_entry).then_some((text, *kind))
     };
     items(&entry.resource["section"]).iter().filter_map(gap).collect()
+}
+
+/// Reads a topic as `SECTIONS` writes it.
+fn section_topic(name: &str) -> Topic {
+    match name {
+        "Allergy" => Topic::Allergy,
+        "Medication" => Topic::Medication,
+        _ => {
+            debug_assert_eq!(name, "Problem", "the tables name only known topics");
+            Topic::Problem
+        }
+    }
 }
 
 /// Whether a section's narrative has more than its title, or than a statement that there is nothing.

@@ -4,33 +4,8 @@ use serde_json::Value;
 
 use super::drugs::{is_among, words};
 use crate::resource::{items, texts};
-
-/// What hospitals call a patient whose name they do not know yet.
-pub(crate) const PLACEHOLDERS: &str = "baby babyboy babygirl boy girl infant newborn unknown";
-/// Each group is one name, with those of its short forms and spellings that no rule finds.
-const SHORT_FORMS: &str = "abigail abby gail,alexander alexandra sandy sasha sandra,andrew andy drew,anthony antonia tony toni,\
-    catherine katherine kathleen katharina kate katie kathy kitty,charles charlie chuck,charlotte lottie,dorothy dot dolly,\
-    edward eddie ted ned,elizabeth elisabeth liz lizzie beth betty betsy lisa,francis franz frank,frederick friedrich freddie fritz,\
-    henry harry hank,james jim jimmy jamie,john jack johnny,johannes hans,joseph josef joe sepp,lawrence larry,\
-    margaret margarete maggie meg peggy greta,mary molly polly,michael mike mick,nicholas nick,patricia patty trish,\
-    rebecca becky,richard rick dick,robert bob bobby,sarah sally,stephen steven steve,susan sue,theodore ted teddy,\
-    thomas tom tommy,victoria vicky,william bill billy liam,\
-    ahmed ahmad,aisha ayesha,eleanor elinor,geoffrey jeffrey jeffery,hussein hussain husain,kathryn katherine catherine katharine,\
-    lindsay lindsey,mohammed mohamed mohammad mohamad muhammad muhammed muhamad,sean shaun shawn,yusuf yousef youssef yousuf";
-/// Spellings that systems use for one another.
-const FOLDED: [(&str, &str); 8] = [
-    ("ß", "ss"),
-    ("æ", "a"),
-    ("ø", "o"),
-    ("ł", "l"),
-    ("ae", "a"),
-    ("oe", "o"),
-    ("ue", "u"),
-    ("aa", "a"),
-];
-
-/// Shorter beginnings fit too many names: Mary is not Martha.
-const STEM_LETTERS_MIN: usize = 4;
+pub(crate) use crate::tables::PLACEHOLDERS;
+use crate::tables::{FOLDED, NAME_STEM_LETTERS_MIN, SHORT_FORMS};
 
 /// Twins can share one of two given names, so all of the shorter name must match. Known twins' names must match exactly.
 pub(super) fn differ(one: &Value, other: &Value, is_twin: bool) -> bool {
@@ -55,7 +30,7 @@ fn given_names(patient: &Value) -> Vec<Vec<String>> {
 fn is_form_of(one: &str, other: &str) -> bool {
     let is_short_for = |short: &str, long: &str| {
         let stem = short.strip_suffix("ie").or_else(|| short.strip_suffix('y'));
-        long.starts_with(stem.filter(|it| it.len() >= STEM_LETTERS_MIN).unwrap_or(short))
+        long.starts_with(stem.filter(|it| it.len() >= NAME_STEM_LETTERS_MIN).unwrap_or(short))
     };
     is_short_for(one, other)
         || is_short_for(other, one)

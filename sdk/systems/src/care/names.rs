@@ -6,22 +6,7 @@ use serde_json::Value;
 
 use super::text::{Writer, choice, clean, concept_name, human_name, joined};
 use crate::resource::{at, items, word};
-
-/// The most Medication and Substance resources that are followed from one entry.
-const PRODUCTS_MAX: usize = 100;
-/// Where resources say what they are about, in order of preference.
-const CONCEPTS: [&str; 8] = [
-    "code",
-    "event",
-    "vaccineCode",
-    "medicationCodeableConcept",
-    "type",
-    "relationship",
-    "description",
-    "category",
-];
-/// Where they have a name that is no concept.
-const TITLES: [&str; 3] = ["title", "deviceName.name", "name"];
+use crate::tables::{CONCEPTS, PRODUCTS_MAX, TITLES};
 
 /// The field that names a resource, and the concept in it.
 pub(super) fn own_concept(resource: &Value) -> Option<(&'static str, &Value)> {

@@ -10,9 +10,8 @@ use super::series::FAILURES;
 use super::text::{Writer, joined};
 use crate::chart::{Chart, Item};
 use crate::resource::{items, word};
+use crate::tables::PANEL_DEPTH_MAX;
 
-/// A culture's report has organisms, an organism has a panel, and that has the susceptibilities.
-const DEPTH_MAX: usize = 6;
 /// The links between results, the weakest first. Each says whether it leads to the parent.
 const LINKS: [(&str, bool); 3] = [("result", false), ("derivedFrom", true), ("hasMember", false)];
 
@@ -49,7 +48,7 @@ impl<'a> Panels<'a> {
     /// The nearest finding above a result, such as `Culture: Escherichia coli`. Empty if there is none.
     pub(super) fn finding(&self, chart: &Chart, result: &Value) -> String {
         let up = |it: &Value| self.0.get(&std::ptr::from_ref(it)).copied();
-        let above = std::iter::successors(up(result), |(it, _)| up(it)).take(DEPTH_MAX);
+        let above = std::iter::successors(up(result), |(it, _)| up(it)).take(PANEL_DEPTH_MAX);
         above.map(|it| finding(chart, it)).find(|it| !it.is_empty()).unwrap_or_default()
     }
 }

@@ -12,9 +12,7 @@ use super::given_names;
 use super::text::{Writer, clean, human_name, joined};
 use crate::chart::{Certainty, Chart, Item};
 use crate::resource::{items, word};
-
-/// The most registrations whose record numbers are compared.
-const COMPARED_MAX: usize = 50;
+use crate::tables::COMPARED_MAX;
 
 #[derive(Serialize)]
 pub(super) struct Person<'a> {

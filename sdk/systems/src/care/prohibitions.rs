@@ -6,9 +6,7 @@ use super::alert::{Alert, Kind, Severity};
 use super::drugs::words;
 use super::entry::{Entry, Source};
 use super::topic::Topic;
-
-/// Keeps the cost linear in the length of a name.
-const BEGINNING_WORDS_MAX: usize = 8;
+use crate::tables::BEGINNING_WORDS_MAX;
 
 /// The newest one for each code and each name.
 pub(super) struct Prohibitions<'e, 'a>(BTreeMap<String, &'e Entry<'a>>);

@@ -4,34 +4,10 @@ use super::drugs::{has_phrase, ingredients, words};
 use super::entry::Entry;
 use super::text::joined;
 use super::topic::Topic;
-
-const REACTIONS: &str = "allergy,allergies,allergie,allergic to,allergic reaction,adverse reaction,hypersensitivity,intolerance";
-const SEVERE: &str = "anaphylaxis,anaphylactic,anaphylactoid,anaphylaxie,angioedema,stevens johnson,epidermal necrolysis,\
-    induced thrombocytopenia";
-/// These are reactions if the name also gives a known drug as their cause.
-const HARMS: &str = "dress,agranulocytosis,neutropenia,rhabdomyolysis,myopathy,rash,eruption,urticaria,hives,hepatitis,\
-    liver injury,pancreatitis,bronchospasm,torsades,malignant hyperthermia,neuroleptic malignant";
-const CAUSES: &str = "due to,induced,caused by,secondary to,after,from,following";
-/// A clause that begins like this says that there is no reaction.
-const TOLERATED: &str = "tolerates,not allergic,no allergy,no allergic,no known allergy,no history of allergy,no adverse,no rash,\
-    no side effects,allergy ruled out";
-/// The usual treatments of a reaction. Any other drug that the patient was "treated with" may be its cause.
-const REMEDIES: &str = "adrenaline,epinephrine,epipen,hydrocortisone,prednisolone,prednisone,methylprednisolone,dexamethasone,\
-    betamethasone,steroids,antihistamine,antihistamines,cetirizine,loratadine,diphenhydramine,chlorphenamine,salbutamol,albuterol";
-/// Further reasons for a stop that are reactions, and the codes of two. A drug that is stopped for "side effects" is often
-/// started again on purpose.
-const INTOLERANCES: &str = "not tolerated,allergic,adr,sjs,hit,tongue swelling,lip swelling,facial swelling,throat swelling,\
-    tendon rupture,salg,39579001 snomed";
-/// A note with one of these words gives the reason for a stop.
-const STOPPED: &str = "stopped,discontinued,ceased,abgesetzt";
-/// An adverse event that is named like this is no reaction to the drug.
-const OMISSIONS: &str = "omitted,omission,missed,delayed,not given,not administered";
-/// "Mother has noticed a rash" is about the patient.
-const REPORTED: &str = "noticed,observed,reported,said,seen,told";
-/// A family history with one of these words may be about the patient too.
-const OWN: &str = "personal,patient,pt,own,self,also";
-/// ICD-10's "allergy status to drugs".
-const ALLERGY_STATUS: &str = "Z88";
+use crate::tables::{
+    ALLERGY_STATUS, CAUSES, HARMS, INTOLERANCES, OMISSIONS, OWN, REACTIONS, REMEDIES, REPORTED,
+    SEVERE, STOPPED, TOLERATED,
+};
 
 pub(super) fn is_reaction(entry: &Entry<'_>) -> bool {
     let is_coded = entry

@@ -14,8 +14,7 @@ use super::text::{Code, choice, codes, concept_name, joined};
 use crate::resource::{at, items, texts, word};
 use sig::{Sig, milligrams, rate};
 
-const ORAL: &str = "oral,orally,mouth,po,per os";
-const SNOMED_ORAL: &str = "26643006";
+use crate::tables::{ORAL, SNOMED_ORAL};
 
 /// One step of a dosage. A part that the source does not give is empty.
 struct Step {

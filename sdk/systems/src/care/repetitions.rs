@@ -8,11 +8,9 @@ use super::series::{has_value, says_failure};
 use super::topic::Topic;
 use super::when::day;
 use crate::resource::references;
+use crate::tables::{DONE, RECENT_DAYS};
 
-/// An order repeats a test that was done within so many days.
-const RECENT_DAYS: i64 = 14;
 const DAY_S: i64 = 86_400;
-const DONE: [&str; 6] = ["final", "amended", "corrected", "appended", "preliminary", "completed"];
 
 /// For each code and each organisation, what was done there and when, the oldest first.
 pub(super) struct Done<'e, 'a>(BTreeMap<String, BTreeMap<&'a str, Vec<(i64, &'e Entry<'a>)>>>);

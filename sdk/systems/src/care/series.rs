@@ -11,24 +11,8 @@ use super::measurement::{Component, Measurement};
 use super::text::{Code, joined};
 use super::units;
 use super::when::When;
-
-/// Words in a test's name that do not tell it from another test with the same LOINC code.
-const NEUTRAL_WORDS: &str = "and blood by count in level levels mass measurement moles of or plasma result serum test the volume";
-/// Words that do, whoever uses them. So does any number, as in "2 h after the meal".
-const QUALIFIERS: &str = "left right links rechts fasting random peak trough pre post before after standing sitting supine \
-    lying arterial venous capillary urine csf fluid ionized ionised free direct corrected estimated target goal fetal cord";
-/// A result that is dated later than this after it was stored has a wrong date.
-const FUTURE_MAX_S: i64 = 2 * 86_400;
-/// Laboratories write these in the place of a result.
-pub(super) const FAILURES: &str = "unknown,rejected,cancelled,canceled,pending,insufficient,inadequate,unsatisfactory,invalid,\
-    indeterminate,inconclusive,hemolyzed,haemolysed,clotted,contaminated,qns,tnp,unable,not done,not performed,\
-    not sufficient,see note,see notes,see comment,see comments,see below,see report,specimen lost,sample lost,\
-    in process,in progress,to follow,n a,not available,not applicable,not tested,not received,no result";
-const UNSETTLED: [&str; 3] = ["registered", "preliminary", "partial"];
-/// A negative culture that is still incubating has a phrase of each list, whatever its status.
-const NO_GROWTH: &str = "growth,ngtd,isolated,negative,wachstum";
-const INTERIM: &str = "to date,ngtd,so far,thus far,yet,preliminary,prelim,interim,continues,continuing,12 hours,18 hours,\
-    24 hours,36 hours,48 hours,24h,48h,1 day,2 days,day 1,day 2,bisher,bislang,vorlaufig";
+pub(super) use crate::tables::FAILURES;
+use crate::tables::{FUTURE_MAX_S, INTERIM, NEUTRAL_WORDS, NO_GROWTH, QUALIFIERS, UNSETTLED};
 
 #[derive(Serialize)]
 pub(super) struct Series<'a> {

@@ -5,49 +5,8 @@ use serde_json::Value;
 
 use super::text::{choice, concept_name, in_words};
 use crate::resource::{texts, word};
-
-pub(super) const ENTERED_IN_ERROR: &str = "entered in error";
-/// The status of a current order that says what must not be done.
-pub(super) const FORBIDDEN: &str = "must not be given";
-/// HL7's codes come before a system's own codes beside them. Older systems use SNOMED CT for the same.
-const CLINICAL: [(&str, &str); 9] = [
-    ("active", "active"),
-    ("recurrence", "recurrence"),
-    ("relapse", "relapse"),
-    ("remission", "remission"),
-    ("inactive", "inactive"),
-    ("resolved", "resolved"),
-    ("55561003", "active"),
-    ("73425007", "inactive"),
-    ("413322009", "resolved"),
-];
-const VERIFICATION: [&str; 6] =
-    ["entered-in-error", "refuted", "unconfirmed", "provisional", "differential", "confirmed"];
-const CURRENT: [&str; 8] = [
-    "active",
-    "current",
-    "recurrence",
-    "relapse",
-    "remission",
-    "on hold",
-    "intended",
-    "in progress",
-];
-const PAST: [&str; 13] = [
-    "inactive",
-    "resolved",
-    "completed",
-    "stopped",
-    "cancelled",
-    "revoked",
-    "rejected",
-    "not taken",
-    "not done",
-    "declined",
-    "superseded",
-    "finished",
-    ENTERED_IN_ERROR,
-];
+use crate::tables::{CLINICAL, CURRENT, PAST, VERIFICATION};
+pub(super) use crate::tables::{ENTERED_IN_ERROR, FORBIDDEN};
 
 /// Whether an entry applies today. A reader must treat `Unknown` as possibly current.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -74,7 +33,7 @@ pub(super) struct Status {
 
 impl Status {
     /// The fields that a status covers.
-    pub(super) const FIELDS: [&str; 3] = ["status", "clinicalStatus", "verificationStatus"];
+    pub(super) const FIELDS: [&str; 3] = crate::tables::STATUS_FIELDS;
 
     pub(super) fn of(resource: &Value) -> Self {
         let known = |code: &str| VERIFICATION.contains(&code).then(|| in_words(code));

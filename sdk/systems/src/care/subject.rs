@@ -8,14 +8,7 @@ use super::names;
 use super::reactions::is_family_history;
 use super::text::{Code, Writer, codes, concept_name};
 use crate::resource::{about, at, items, target, texts, word};
-
-/// A subject that has only a name is somebody else if the name has one of these words, and none of the patient's.
-const OTHER_PEOPLE: &str =
-    "donor,mother,father,fetus,foetus,baby,newborn,spouse,partner,sibling,twin,brother,sister";
-/// The beginnings of ICD-10's codes for a family history.
-const FAMILY_ICD: [&str; 5] = ["Z80", "Z81", "Z82", "Z83", "Z84"];
-/// SNOMED CT's and LOINC's codes for the category or the finding "family history".
-const FAMILY_CODES: [&str; 4] = ["57177007", "416471007", "281666001", "10157-6"];
+use crate::tables::{FAMILY_CODES, FAMILY_ICD, OTHER_PEOPLE};
 
 /// The Reference to the other person. None if the resource is about the patient.
 pub(super) fn other_person<'a>(writer: &Writer<'_>, resource: &'a Value) -> Option<&'a Value> {

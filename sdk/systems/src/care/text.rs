@@ -10,28 +10,9 @@ use serde_json::Value;
 use super::when::readable;
 use crate::chart::Chart;
 use crate::resource::{items, word};
+use crate::tables::{CHOICE_TYPES, CHOICES, LABELS};
 pub(super) use concept::{Code, codes, concept_name, other_name};
 pub(super) use types::{human_name, quantity};
-
-/// The types that end the name of a choice field such as `onsetDateTime`, longer names first.
-const CHOICE_TYPES: &str = "CodeableConcept SampledData Attachment Annotation Reference Canonical PositiveInt UnsignedInt \
-    DateTime Duration Markdown Quantity Boolean Decimal Instant Integer Coding Period String Timing Range Ratio Code Date \
-    Time Age Uri Url";
-const CHOICES: &str = "abatement age answer asNeeded born bounds deceased detail dose doseNumber due effective item \
-    medication occurrence onset performed product quantity rate reason reported scheduled seriesDoses source start timing value";
-/// Labels that are not just the field's name in words.
-const LABELS: [(&str, &str); 10] = [
-    ("abatement", "ended"),
-    ("bodySite", "site"),
-    ("bounds", "period"),
-    ("dispenseRequest", "supply"),
-    ("effective", "period"),
-    ("hasMember", "includes"),
-    ("modifierExtension", "IMPORTANT"),
-    ("numberOfRepeatsAllowed", "refills"),
-    ("offset", "offset in minutes"),
-    ("result", "includes"),
-];
 
 /// One field, in words.
 #[derive(Clone, Debug, Serialize)]

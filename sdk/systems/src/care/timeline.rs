@@ -13,12 +13,7 @@ use super::text::{Code, joined};
 use super::topic::Topic;
 use super::when::{When, day, day_of};
 use crate::resource::{items, word};
-
-/// A shorter ATC code names a class of drugs.
-const ATC_SUBSTANCE_CHARS: usize = 7;
-/// An order with one of these statuses has never taken effect, so it replaces nothing.
-const VOID: [&str; 3] = ["cancelled", "draft", "entered in error"];
-const STOPS: [&str; 3] = ["stopped", "not taken", "revoked"];
+use crate::tables::{ATC_SUBSTANCE_CHARS, STOPS, VOID};
 
 /// Sets the phases that follow from other entries or from the time `now`, and says why in a remark.
 pub(super) fn apply(entries: &mut [Entry<'_>], now: i64) {

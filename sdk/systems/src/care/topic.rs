@@ -4,27 +4,7 @@ use serde_json::Value;
 
 use super::subject::is_of_relatives;
 use crate::resource::{at, texts, word};
-
-/// Types that are administrative, or that other resources describe when they refer to them. Every other type is in the chart.
-const NOT_CLINICAL: &str = "Account AuditEvent Binary BodyStructure Bundle ChargeItem Claim ClaimResponse CodeSystem Coverage \
-    CoverageEligibilityRequest CoverageEligibilityResponse Endpoint ExplanationOfBenefit Group HealthcareService Invoice \
-    Location Medication MessageHeader OperationOutcome Organization Parameters Patient PaymentNotice PaymentReconciliation \
-    Person Practitioner PractitionerRole Provenance Questionnaire Schedule Slot Specimen Substance SupplyDelivery ValueSet";
-/// The Consent scope, Consent categories, and LOINC codes of advance directives and resuscitation orders.
-const DIRECTIVE_CODES: [&str; 12] = [
-    "adr",
-    "acd",
-    "dnr",
-    "hcd",
-    "polst",
-    "42348-3",
-    "45473-6",
-    "75320-2",
-    "75773-2",
-    "81334-5",
-    "86533-7",
-    "304253006",
-];
+use crate::tables::{DIRECTIVE_CODES, NOT_CLINICAL};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Topic {

@@ -18,19 +18,7 @@ use super::when::When;
 use super::{gaps, merging, timeline};
 use crate::chart::{Chart, Item};
 use crate::resource::{target, word};
-
-const DRUG_TYPES: [&str; 7] = [
-    "AdverseEvent",
-    "AllergyIntolerance",
-    "Condition",
-    "Flag",
-    "MedicationRequest",
-    "MedicationStatement",
-    "Medication",
-];
-/// The most open entries of the same drug that are named.
-const DUPLICATES_MAX: usize = 5;
-const TEST_TYPES: [&str; 4] = ["Observation", "DiagnosticReport", "Procedure", "ServiceRequest"];
+use crate::tables::{DRUG_TYPES, DUPLICATES_MAX, TEST_TYPES};
 
 /// The result of checking an order.
 pub(crate) struct Checked {

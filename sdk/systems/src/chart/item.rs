@@ -10,8 +10,7 @@ use super::ids::{is_native, plain, served_as};
 use super::owner::{Certainty, Patients};
 use super::{Role, Sheet};
 use crate::resource::{about, items, name, target, text, word};
-
-const PROVENANCE_LABELS: &str = "http://terminology.hl7.org/CodeSystem/v3-ObservationValue";
+use crate::tables::PROVENANCE_LABELS;
 
 /// A resource as it is served.
 #[derive(Clone)]

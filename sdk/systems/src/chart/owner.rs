@@ -9,9 +9,7 @@ use serde_json::Value;
 use super::Sheet;
 use super::ids::plain;
 use crate::resource::{about, texts};
-
-/// In a record with more Patients than this, they are not compared.
-const PATIENTS_MAX: usize = 100;
+use crate::tables::PATIENTS_MAX;
 
 /// How well a record shows that one of its Patients is the owner.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

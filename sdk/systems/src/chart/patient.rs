@@ -7,11 +7,7 @@ use serde_json::{Value, json};
 
 use super::Item;
 use crate::resource::items;
-
-/// Lists to which every hospital contributes, so that each hospital's number and spelling finds the patient.
-const POOLED: [&str; 2] = ["identifier", "name"];
-/// Taken from another hospital if the leading registration lacks them.
-const FILLED: [&str; 5] = ["birthDate", "gender", "address", "telecom", "communication"];
+use crate::tables::{FILLED, POOLED};
 
 /// Sorts the registrations, the most authoritative last, and combines them.
 ///

@@ -5,8 +5,7 @@ use carecord_health::model::Record;
 use carecord_sdk::fhir::read::Document;
 use serde::{Deserialize, Serialize};
 
-/// A synchronised record begins with this, and then has the name of its source system.
-const SYSTEM_MARK: &str = "{\"meta\":{\"source\":\"urn:carecord:sync:";
+use crate::tables::SYSTEM_MARK;
 
 /// A record, and what it holds if that is FHIR.
 pub(crate) struct Sheet {

@@ -11,11 +11,8 @@ use serde::Serialize;
 use super::patient::is_replaced;
 use super::{Item, Missing, Reason, Role, Sheet};
 use crate::resource::texts;
-
-/// A system that has not been read for this long is reported as stale. A nightly export may miss one night.
-const STALE_S: i64 = 3 * 86_400;
-/// The issue code with which sync says that its source no longer has the patient.
-pub(crate) const DEPARTED: &str = "not-found";
+pub(crate) use crate::tables::DEPARTED;
+use crate::tables::STALE_S;
 
 /// What the ledger says of each synchronised system, by its writer and its name.
 pub(crate) type Feeds = BTreeMap<(Id, String), Feed>;

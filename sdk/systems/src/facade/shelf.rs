@@ -32,12 +32,12 @@ use crate::resource::PATIENT_CARD;
 use authors::Authors;
 use cache::Cache;
 
+use crate::tables::RECORD_BYTES_MAX;
+
 /// What one request may open.
 const PATIENTS_MAX: usize = 200;
 const RECORDS_MAX: usize = 10_000;
 const BYTES_MAX: u64 = 256 << 20;
-/// A larger record is taken for a picture.
-const RECORD_BYTES_MAX: u64 = 32 << 20;
 const AT_ONCE: usize = 16;
 /// What is open is forgotten after so long, and whenever it is more than [`BYTES_MAX`].
 const MEMORY: Duration = Duration::from_secs(15 * 60);

@@ -4,11 +4,7 @@ use std::collections::BTreeMap;
 
 use encoding_rs::{Encoding, WINDOWS_1252};
 
-/// Groups that hold no text of the document.
-const SKIPPED: [&str; 7] =
-    ["fonttbl", "colortbl", "stylesheet", "info", "pict", "listtable", "deleted"];
-/// Deeper groups share the settings of the deepest one.
-const DEPTH_MAX: usize = 1_000;
+use crate::fhir::tables::{RTF_DEPTH_MAX, RTF_SKIPPED};
 
 /// The settings of a group.
 #[derive(Clone, Copy)]
@@ -44,7 +40,7 @@ pub(super) fn text(mut rest: &[u8]) -> String {
         rest = after;
         match byte {
             b'\\' => rest = reader.control(rest),
-            b'{' if reader.outer.len() < DEPTH_MAX => reader.outer.push(reader.group),
+            b'{' if reader.outer.len() < RTF_DEPTH_MAX => reader.outer.push(reader.group),
             b'}' => {
                 reader.flush();
                 reader.group = reader.outer.pop().unwrap_or(reader.group);
@@ -114,7 +110,7 @@ impl Reader {
             "f" => self.group.font = number,
             "ansicpg" => self.code_page = code_page(number).unwrap_or(WINDOWS_1252),
             "fcharset" => self.fonts.extend(character_set(number).map(|it| (self.group.font, it))),
-            _ if SKIPPED.contains(&word) => self.group.is_skipped = number != 0,
+            _ if RTF_SKIPPED.contains(&word) => self.group.is_skipped = number != 0,
             _ => {}
         }
     }

@@ -8,12 +8,9 @@ use serde_json::Value;
 
 use super::names::items;
 use crate::fhir::read::Resource;
+use crate::fhir::tables::{ACCOUNT_SYSTEM, LASTING_TYPES};
 
 const UUID_CHARS: usize = 36;
-/// HL7's types of identifiers that a person keeps for life. Passports and insurance cards get new numbers.
-const LASTING_TYPES: [&str; 6] = ["MR", "PI", "PT", "NI", "SS", "NH"];
-/// An account's id changes when a duplicate account is linked to it.
-const ACCOUNT_SYSTEM: &str = "urn:carecord:id";
 
 /// Whether one issuer knows two Patients under different record numbers, and under no common one.
 pub fn have_different_numbers(one: &Value, other: &Value) -> bool {

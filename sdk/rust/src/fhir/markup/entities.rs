@@ -1,23 +1,7 @@
 //! Character references: numeric ones, and the named ones of HTML 4 that occur in letters.
 
-/// The names of U+00A0 to U+00FF, in order.
-const LATIN_1: &str = "\
-    nbsp iexcl cent pound curren yen brvbar sect uml copy ordf laquo not shy reg macr deg plusmn \
-    sup2 sup3 acute micro para middot cedil sup1 ordm raquo frac14 frac12 frac34 iquest Agrave \
-    Aacute Acirc Atilde Auml Aring AElig Ccedil Egrave Eacute Ecirc Euml Igrave Iacute Icirc Iuml \
-    ETH Ntilde Ograve Oacute Ocirc Otilde Ouml times Oslash Ugrave Uacute Ucirc Uuml Yacute THORN \
-    szlig agrave aacute acirc atilde auml aring aelig ccedil egrave eacute ecirc euml igrave iacute \
-    icirc iuml eth ntilde ograve oacute ocirc otilde ouml divide oslash ugrave uacute ucirc uuml \
-    yacute thorn yuml";
-/// Each word is a name followed by its character.
-const OTHERS: &str = "amp& lt< gt> quot\" apos' \
-    AlphaΑ BetaΒ ChiΧ DeltaΔ EpsilonΕ EtaΗ GammaΓ IotaΙ KappaΚ LambdaΛ MuΜ NuΝ OEligŒ OmegaΩ \
-    OmicronΟ PhiΦ PiΠ Prime″ PsiΨ RhoΡ ScaronŠ SigmaΣ TauΤ ThetaΘ UpsilonΥ XiΞ YumlŸ ZetaΖ alphaα \
-    asymp≈ bdquo„ betaβ bull• chiχ circˆ dagger† darr↓ deltaδ emsp\u{a0} ensp\u{a0} epsilonε etaη \
-    euro€ fnofƒ gammaγ ge≥ harr↔ hellip… infin∞ iotaι kappaκ lambdaλ larr← ldquo“ le≤ lsquo‘ mdash— \
-    minus− muμ ndash– ne≠ nuν oeligœ omegaω omicronο permil‰ phiφ piπ prime′ psiψ radic√ rarr→ \
-    rdquo” rhoρ rsquo’ sbquo‚ scaronš sigmaσ sigmafς sim∼ tauτ thetaθ thinsp\u{a0} tilde˜ trade™ \
-    uarr↑ upsilonυ xiξ zetaζ";
+use crate::fhir::tables::{ENTITIES, LATIN_1};
+
 const NAME_BYTES_MAX: usize = 10;
 
 /// The text with its references replaced. An unknown reference stays as it is, and a soft hyphen is dropped.
@@ -46,7 +30,7 @@ fn character(name: &str) -> Option<char> {
             _ => char::from_u32(number),
         };
     }
-    let other = OTHERS.split(' ').find_map(|word| word.strip_prefix(name)?.parse().ok());
+    let other = ENTITIES.split(' ').find_map(|word| word.strip_prefix(name)?.parse().ok());
     other.or_else(|| LATIN_1.split(' ').zip('\u{a0}'..).find(|(it, _)| *it == name).map(|it| it.1))
 }
 

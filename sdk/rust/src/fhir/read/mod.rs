@@ -38,9 +38,9 @@ use entries::Entry;
 /// The largest file that is read.
 pub const FILE_BYTES_MAX: usize = 256 << 20;
 /// Most resources of one file.
-pub const RESOURCES_MAX: usize = 1_000_000;
+pub const RESOURCES_MAX: usize = crate::fhir::tables::RESOURCES_MAX;
 /// How deep bundles may lie in bundles: the answer to a batch of searches is two deep.
-pub const BUNDLES_DEEP_MAX: usize = 4;
+pub const BUNDLES_DEEP_MAX: usize = crate::fhir::tables::BUNDLES_DEEP_MAX;
 
 /// A file of FHIR resources.
 pub struct Document {

@@ -9,6 +9,7 @@ use crate::care::drugs::words;
 use crate::care::entry::Entry;
 use crate::care::topic::Topic;
 use crate::resource::texts;
+use crate::tables::{DENIAL_CODES, DENIAL_SCOPES, DENIAL_WORDS};
 
 /// What a denial covers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -22,64 +23,20 @@ enum Scope {
     Nothing,
 }
 
-/// From SNOMED CT and from the International Patient Summary.
-const CODES: [(&[&str], Scope); 6] = [
-    (
-        &[
-            "716186003",
-            "160244002",
-            "160245001",
-            "787481004",
-            "no-known-allergies",
-            "no-known-problems",
-            "no-known-medications",
-        ],
-        Scope::Everything,
-    ),
-    (&["409137002", "no-known-medication-allergies"], Scope::Category("medication")),
-    (&["429625007", "no-known-food-allergies"], Scope::Category("food")),
-    (&["428607008", "no-known-environmental-allergies"], Scope::Category("environment")),
-    (&["1003774007", "716184000"], Scope::Substance("latex")),
-    (
-        &[
-            "1287211007",
-            "1631000175102",
-            "no-allergy-info",
-            "no-problem-info",
-            "no-medication-info",
-        ],
-        Scope::Nothing,
-    ),
-];
-const WORDS: [(&[&str], Scope); 5] = [
-    (&["nkda", "drug", "drugs", "medication", "medications"], Scope::Category("medication")),
-    (&["nkfa", "food"], Scope::Category("food")),
-    (&["environmental"], Scope::Category("environment")),
-    (&["latex"], Scope::Substance("latex")),
-    (&["information"], Scope::Nothing),
-];
-/// A name that has only these words, those of [`WORDS`], and begins with one of the first five, is a denial.
-const DENIAL_WORDS: [&str; 19] = [
-    "no",
-    "none",
-    "nka",
-    "nkda",
-    "nkfa",
-    "known",
-    "active",
-    "current",
-    "about",
-    "or",
-    "and",
-    "allergy",
-    "allergies",
-    "problem",
-    "problems",
-    "situation",
-    "on",
-    "file",
-    "history",
-];
+impl Scope {
+    /// Reads a scope as the tables write it, such as `Category:food`.
+    fn parse(text: &'static str) -> Self {
+        match text.split_once(':') {
+            Some(("Category", category)) => Self::Category(category),
+            Some(("Substance", substance)) => Self::Substance(substance),
+            _ if text == "Nothing" => Self::Nothing,
+            _ => {
+                debug_assert_eq!(text, "Everything", "the tables name only known scopes");
+                Self::Everything
+            }
+        }
+    }
+}
 
 /// Whether an entry says that there is nothing, rather than naming something.
 pub(in crate::care) fn is_denial(entry: &Entry<'_>) -> bool {
@@ -108,17 +65,20 @@ pub(in crate::care) fn denials<'a>(entries: &[Entry<'a>]) -> Vec<Alert<'a>> {
 }
 
 fn scope(entry: &Entry<'_>) -> Option<Scope> {
-    let coded = CODES
+    let coded = DENIAL_CODES
         .iter()
         .find(|(codes, _)| entry.codes.iter().any(|it| codes.contains(&it.code.as_str())));
     let name = Vec::from_iter(words(&entry.name));
     let specific = |word: &String| {
-        WORDS.iter().find(|(words, _)| words.contains(&word.as_str())).map(|(_, scope)| *scope)
+        DENIAL_SCOPES
+            .iter()
+            .find(|(words, _)| words.contains(&word.as_str()))
+            .map(|(_, scope)| Scope::parse(scope))
     };
     let is_denial = name.first().is_some_and(|it| DENIAL_WORDS[..5].contains(&it.as_str()))
         && name.iter().all(|it| DENIAL_WORDS.contains(&it.as_str()) || specific(it).is_some());
     let worded = is_denial.then(|| name.iter().find_map(specific).unwrap_or(Scope::Everything));
-    let scope = coded.map(|(_, scope)| *scope).or(worded)?;
+    let scope = coded.map(|(_, scope)| Scope::parse(scope)).or(worded)?;
     let is_allergy = entry.topic == Topic::Allergy;
     match scope {
         // A denial with a reaction to a named substance is a real allergy with a wrong code.

@@ -8,10 +8,7 @@ use super::is_administrative;
 use crate::care::names::{self, Contents};
 use crate::care::text::{Detail, Writer, clean, concept_name, other_name};
 use crate::resource::{at, items, word};
-
-const FLAW_TAG: &str = "urn:carecord:flaw";
-/// The flaws that can change what a resource says. The others concern only the operator.
-const CLINICAL_FLAWS: [&str; 2] = ["duplicate-id", "duplicate-field"];
+use crate::tables::{CLINICAL_FLAWS, FLAW_TAG};
 
 #[derive(Clone, Serialize)]
 #[serde(rename_all = "camelCase")]

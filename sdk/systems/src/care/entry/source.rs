@@ -10,20 +10,7 @@ use crate::care::names;
 use crate::care::text::{Writer, joined};
 use crate::chart::{Item, Role};
 use crate::resource::{at, texts};
-
-/// When a fact was written down.
-const RECORDED: [&str; 7] =
-    ["authoredOn", "recordedDate", "dateAsserted", "issued", "recorded", "recordedOn", "created"];
-/// Who a resource says stands behind it.
-const PEOPLE: [&str; 7] = [
-    "requester",
-    "asserter",
-    "informationSource",
-    "performer.actor",
-    "performer",
-    "author",
-    "recorder",
-];
+use crate::tables::{PEOPLE, RECORDED};
 
 #[derive(Clone, Serialize)]
 pub(in crate::care) struct Source<'a> {

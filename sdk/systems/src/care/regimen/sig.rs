@@ -6,34 +6,9 @@ use crate::care::course::in_hours;
 use crate::care::decimal::Decimal;
 use crate::care::drugs::{has_phrase, is_among};
 use crate::care::units;
-
-/// Words that stand for other tokens.
-const SIG_WORDS: [(&str, &str); 16] = [
-    ("half", "0.5"),
-    ("one", "1"),
-    ("two", "2"),
-    ("three", "3"),
-    ("four", "4"),
-    ("once", "1 times"),
-    ("twice", "2 times"),
-    ("x time", "times"),
-    ("bid bd", "2 times day"),
-    ("tid tds", "3 times day"),
-    ("qid qds", "4 times day"),
-    ("daily qd od nightly", "day"),
-    ("weekly", "week"),
-    ("q", "every"),
-    ("other alternate", "2"),
-    ("hr hrs hourly", "hours"),
-];
-const COUNTED: &str = "tablet tablets tab tabs capsule capsules cap caps puff puffs drop drops patch ml unit units iu";
-const STRENGTH_UNITS: &str = "% ml unit units unt iu meq mmol";
-const DAY_PARTS: &str = "morning noon evening night bedtime";
-const WEEKDAYS: [&str; 7] =
-    ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
-const AS_NEEDED: &str = "prn,as needed,as required,when required,if needed,when needed";
-/// A dose with a larger count or more doses in one period is not read.
-const TIMES_MAX: i64 = 1000;
+use crate::tables::{
+    AS_NEEDED, COUNTED, DAY_PARTS, SIG_WORDS, STRENGTH_UNITS, TIMES_MAX, WEEKDAYS,
+};
 
 /// Each text is empty if the dosage does not say.
 #[derive(Default)]

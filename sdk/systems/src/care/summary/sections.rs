@@ -9,8 +9,7 @@ use crate::care::series::Series;
 use crate::care::status::Phase;
 use crate::care::topic::Topic;
 use crate::chart::Item;
-
-const ORDERS: &[&str] = &["MedicationRequest", "MedicationStatement", "Medication"];
+use crate::tables::ORDERS;
 
 #[derive(Default)]
 pub(super) struct Section {
@@ -42,7 +41,7 @@ pub(super) fn sections(model: &Model<'_>, issues: &[Item]) -> Vec<Section> {
         required("Allergies and intolerances", "48765-2", &["AllergyIntolerance"])
             .with(open(&model.allergies)),
         required("Problems", "11450-4", &["Condition"]).with(open(&model.problems)),
-        required("Medication", "10160-0", ORDERS)
+        required("Medication", "10160-0", &ORDERS)
             .with(open(&model.medications).filter(|it| ORDERS.contains(&it.kind))),
         own("Replaced orders").with(replaced(model)),
         own("Medication last dispensed or given").with(last_given(model)),

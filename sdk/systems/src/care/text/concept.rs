@@ -5,36 +5,7 @@ use serde_json::Value;
 
 use super::{clean, joined};
 use crate::resource::{items, word};
-
-/// Systems whose codes say that there is no code.
-const ABSENT_SYSTEMS: [&str; 3] = ["NullFlavor", "data-absent-reason", "2.16.840.1.113883.5.1008"];
-/// The URIs of code systems that converters write as OIDs, or in older spellings.
-const SYSTEMS: [(&str, &[&str]); 5] = [
-    (Code::LOINC, &["2.16.840.1.113883.6.1", "loinc.org"]),
-    (Code::SNOMED, &["2.16.840.1.113883.6.96", "snomed.info/sct"]),
-    (Code::RXNORM, &["2.16.840.1.113883.6.88", "www.nlm.nih.gov/research/umls/rxnorm"]),
-    (Code::ATC, &["2.16.840.1.113883.6.73", "www.whocc.no/atc", "fhir.de/CodeSystem/bfarm/atc"]),
-    ("http://hl7.org/fhir/sid/icd-10-cm", &["2.16.840.1.113883.6.90"]),
-];
-/// Codes that systems put on many different things: "vital signs", "laboratory studies", "miscellaneous test" and their like.
-const GENERAL: [(&str, &[&str]); 2] = [
-    (Code::LOINC, &["8716-3", "85353-1", "26436-6", "30954-2", "11502-2", "19146-0", "75321-0"]),
-    (
-        Code::SNOMED,
-        &[
-            "46680005",
-            "74964007",
-            "261665006",
-            "64572001",
-            "404684003",
-            "55607006",
-            "416098002",
-            "419199007",
-            "105590001",
-            "410942007",
-        ],
-    ),
-];
+use crate::tables::{ABSENT_SYSTEMS, GENERAL, SYSTEMS};
 
 /// One coding of a concept.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -47,10 +18,10 @@ pub(crate) struct Code {
 }
 
 impl Code {
-    pub(crate) const LOINC: &str = "http://loinc.org";
-    pub(crate) const SNOMED: &str = "http://snomed.info/sct";
-    pub(crate) const RXNORM: &str = "http://www.nlm.nih.gov/research/umls/rxnorm";
-    pub(crate) const ATC: &str = "http://www.whocc.no/atc";
+    pub(crate) const LOINC: &str = crate::tables::LOINC;
+    pub(crate) const SNOMED: &str = crate::tables::SNOMED;
+    pub(crate) const RXNORM: &str = crate::tables::RXNORM;
+    pub(crate) const ATC: &str = crate::tables::ATC;
 
     /// None for a coding that only says "unknown".
     pub(super) fn of(coding: &Value) -> Option<Self> {

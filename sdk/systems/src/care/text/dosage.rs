@@ -6,48 +6,7 @@ use super::types::number;
 use super::{Writer, choice, clean, concept_name, joined};
 use crate::care::decimal::Decimal;
 use crate::resource::{items, texts, word};
-
-const TIME_UNITS: [(&str, &str); 7] = [
-    ("s", "second"),
-    ("min", "minute"),
-    ("h", "hour"),
-    ("d", "day"),
-    ("wk", "week"),
-    ("mo", "month"),
-    ("a", "year"),
-];
-const EVENTS: [(&str, &str); 19] = [
-    ("MORN", "in the morning"),
-    ("NOON", "at noon"),
-    ("AFT", "in the afternoon"),
-    ("EVE", "in the evening"),
-    ("NIGHT", "at night"),
-    ("HS", "at bedtime"),
-    ("WAKE", "on waking"),
-    ("C", "with meals"),
-    ("CM", "with breakfast"),
-    ("CD", "with lunch"),
-    ("CV", "with dinner"),
-    ("AC", "before meals"),
-    ("ACM", "before breakfast"),
-    ("ACD", "before lunch"),
-    ("ACV", "before dinner"),
-    ("PC", "after meals"),
-    ("PCM", "after breakfast"),
-    ("PCD", "after lunch"),
-    ("PCV", "after dinner"),
-];
-const REPEAT: [&str; 9] = [
-    "frequency",
-    "frequencyMax",
-    "period",
-    "periodMax",
-    "periodUnit",
-    "duration",
-    "durationMax",
-    "durationUnit",
-    "when",
-];
+use crate::tables::{EVENTS, REPEAT, TIME_UNITS};
 
 impl Writer<'_> {
     /// A Dosage. The prescriber's text and the structured dose are both written, because they can disagree.

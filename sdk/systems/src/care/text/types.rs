@@ -9,10 +9,7 @@ use crate::care::decimal::Decimal;
 use crate::care::names;
 use crate::care::narrative::spelt_out;
 use crate::resource::{items, texts, word};
-
-const QUANTITY: [&str; 5] = ["value", "comparator", "unit", "system", "code"];
-const ATTACHMENT: [&str; 8] =
-    ["contentType", "data", "url", "size", "hash", "title", "language", "creation"];
+use crate::tables::{ATTACHMENT, QUANTITY};
 
 /// The text of a value whose type is known, and the fields that this text covers.
 pub(super) fn known(
