@@ -40,6 +40,8 @@ pub(super) struct Finished {
     pub(super) took: Duration,
     /// The file with the output of a job that has failed.
     pub(super) log: Option<PathBuf>,
+    /// Whether a job that has failed passed when it was repeated alone. `None` if it was not repeated.
+    pub(super) passed_alone: Option<bool>,
 }
 
 impl Job {
@@ -76,7 +78,7 @@ impl Job {
             None => Tally::of(&said).with_left_out(&result),
         };
         let log = (tally.failed > 0).then(|| scratch.keep(&said, finding.as_ref())).transpose()?;
-        Ok(Finished { tally, finding, took: said.took, log })
+        Ok(Finished { tally, finding, took: said.took, log, passed_alone: None })
     }
 }
 

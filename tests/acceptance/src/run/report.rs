@@ -16,6 +16,8 @@ use crate::provenance::Provenance;
 use crate::{Context, Finding};
 
 const REMARK_LINES_SHOWN: usize = 12;
+const PASSED_ALONE: &str = "    It passed when it was repeated alone. That is a defect too: look for a race in the product first.";
+const FAILED_ALONE: &str = "    It failed again when it was repeated alone.";
 const UNFINISHED: &str = "jobs that had not finished when the run ended";
 
 /// The result of one check.
@@ -54,6 +56,8 @@ pub(crate) struct Report {
     job_seconds: BTreeMap<String, f64>,
     /// The file with the output of each one that failed.
     logs: BTreeMap<String, String>,
+    /// For each failed one that was repeated alone, whether it passed then. It counts as failed either way.
+    passed_alone: BTreeMap<String, bool>,
 }
 
 impl Report {
@@ -93,6 +97,9 @@ impl Report {
             logs: finished()
                 .filter_map(|(id, it)| Some((id, it.log.as_ref()?.display().to_string())))
                 .collect(),
+            passed_alone: finished()
+                .filter_map(|(id, finished)| Some((id, finished.passed_alone?)))
+                .collect(),
         }
     }
 
@@ -118,6 +125,11 @@ impl Report {
         lines.extend(self.total.missing.iter().map(|it| format!("left out {it}")));
         for (id, log) in &self.logs {
             lines.push(format!("FAILED   {id}: see {log}"));
+            match self.passed_alone.get(id) {
+                Some(true) => lines.push(PASSED_ALONE.to_owned()),
+                Some(false) => lines.push(FAILED_ALONE.to_owned()),
+                None => {}
+            }
             // A CI service often keeps only the end of the output, and no files.
             let remark =
                 self.checks.iter().find(|it| it.name == *id).and_then(|it| it.remark.as_deref());
@@ -220,6 +232,7 @@ mod tests {
             finding: None,
             took: Duration::ZERO,
             log: None,
+            passed_alone: None,
         };
         finding(&entry, &finished.iter().map(result).enumerate().collect()).verdict()
     }

@@ -9,6 +9,7 @@ use carecord::error::{Failure, Outcome};
 use futures::stream::{FuturesUnordered, StreamExt};
 use tokio::time::MissedTickBehavior;
 
+use super::Tier;
 use super::cores::Usage;
 use super::job::{Finished, Job};
 use super::report::duration_text;
@@ -20,6 +21,8 @@ const PROGRESS_INTERVAL: Duration = Duration::from_secs(20);
 const LOAD_INTERVAL: Duration = Duration::from_secs(3);
 /// How much of a failed job's output is shown.
 const LOG_LINES_SHOWN: usize = 60;
+/// More failures than this have a common cause, which repeating them would not show.
+const REPEATS_MAX: usize = 10;
 
 /// The results by the indexes of their jobs. A job that had not finished when the run ended has none.
 pub(super) type Results = BTreeMap<usize, Finished>;
@@ -33,7 +36,10 @@ pub(super) async fn run(jobs: &[Job], settings: &Settings, results: &mut Results
         biased;
         interrupt = wait_for_interrupt_or_hangup() => interrupt.and(Err(interrupted)),
         () = tokio::time::sleep(settings.budget.unwrap_or(Duration::MAX)) => Ok(()),
-        outcome = drain(jobs, settings, results) => outcome,
+        outcome = async {
+            drain(jobs, settings, results).await?;
+            repeat_failed(jobs, settings, results).await
+        } => outcome,
     };
     // The directory stays if it has the logs of a failed job.
     let _ = std::fs::remove_dir(&settings.context.work);
@@ -72,6 +78,25 @@ async fn drain(jobs: &[Job], settings: &Settings, results: &mut Results) -> Outc
             ticks.reset();
         }
     }
+}
+
+/// Repeats each failed job of the full tier once, with nothing beside it. The job stays failed: a pass only shows that the defect
+/// depends on timing or load.
+async fn repeat_failed(jobs: &[Job], settings: &Settings, results: &mut Results) -> Outcome<()> {
+    let context = &settings.context;
+    let failed = Vec::from_iter(results.iter_mut().filter(|(_, finished)| finished.log.is_some()));
+    let has_run_alone = jobs.len() == 1 || settings.width_max == 1;
+    if context.tier != Tier::Full || has_run_alone || failed.len() > REPEATS_MAX {
+        return Ok(());
+    }
+    for (index, finished) in failed {
+        let job = &jobs[*index];
+        context.output.note(&format!("repeating {} alone", job.id));
+        // A number of its own leaves the logs of the first attempt in place.
+        let second = job.run(context, jobs.len() + index).await?;
+        finished.passed_alone = Some(second.log.is_none());
+    }
+    Ok(())
 }
 
 /// A test that passes prints nothing, because its output is full of errors that it provoked on purpose.
