@@ -2,6 +2,8 @@
 
 #[path = "house/circles.rs"]
 mod circles;
+#[path = "house/layers.rs"]
+mod layers;
 #[path = "house/planted.rs"]
 mod planted;
 
@@ -129,14 +131,14 @@ fn the_rule_refuses_what_it_should() {
 
 #[test]
 fn the_health_contracts_have_no_circle_of_more_than_five_files() {
-    let largest = circles::largest(&health_code(&sources(&[HEALTH_SOURCES])));
+    let largest = circles::largest(&borrowed(&crate_code(HEALTH_SOURCES)));
     println!("the largest circle has {} files: {}", largest.len(), largest.join(", "));
     assert!(largest.len() <= CIRCLE_MAX);
 }
 
 #[test]
 fn the_health_contracts_have_no_cycle_of_more_than_five_modules() {
-    let largest = circles::largest_of_modules(&health_code(&sources(&[HEALTH_SOURCES])));
+    let largest = circles::largest_of_modules(&borrowed(&crate_code(HEALTH_SOURCES)));
     assert!(largest.len() <= MODULE_CYCLE_MAX, "these import each other: {}", largest.join(", "));
 }
 
@@ -316,10 +318,20 @@ fn sources(places: &[&str]) -> Vec<(String, String)> {
     found
 }
 
-/// The code of each file, by its name below [`HEALTH_SOURCES`].
-fn health_code(sources: &[(String, String)]) -> Vec<(&str, String)> {
-    let joined = |text| code(text).flat_map(|(_, line)| [line, "\n"]).collect();
-    sources.iter().map(|(path, text)| (&path[HEALTH_SOURCES.len()..], joined(text))).collect()
+/// The code of each file of a crate that is not a test, by its name below `directory`.
+fn crate_code(directory: &str) -> Vec<(String, String)> {
+    let sources = sources(&[directory]);
+    let test_modules = test_modules(&sources);
+    let mut files = Vec::new();
+    for (path, text) in sources.iter().filter(|(path, _)| !is_test(path, &test_modules)) {
+        let joined = code(text).flat_map(|(_, line)| [line, "\n"]).collect();
+        files.push((path[directory.len()..].to_owned(), joined));
+    }
+    files
+}
+
+fn borrowed(files: &[(String, String)]) -> Vec<(&str, String)> {
+    files.iter().map(|(name, code)| (name.as_str(), code.clone())).collect()
 }
 
 /// The files that the module above declares as tests.

@@ -28,15 +28,26 @@ pub(crate) fn largest_of_modules(files: &[(&str, String)]) -> Vec<String> {
     largest_at_depth(files, 1)
 }
 
-/// Files whose module paths share their first `depth` names count as one.
-fn largest_at_depth(files: &[(&str, String)], depth: usize) -> Vec<String> {
+/// What each module imports. Files whose module paths share their first `depth` names count as one.
+pub(crate) fn imports<'a>(
+    files: &'a [(&'a str, String)],
+    depth: usize,
+) -> BTreeMap<Path<'a>, BTreeSet<Path<'a>>> {
     let all = Crate(files.iter().map(|(name, code)| (module(name), File::read(code))).collect());
     let group = |path| Vec::into_iter(path).take(depth).collect();
     let mut imports = BTreeMap::<Path<'_>, BTreeSet<Path<'_>>>::new();
     for (own, file) in &all.0 {
-        let imported = file.paths.iter().filter_map(|it| all.find(own, own, it));
+        // Among top-level modules, a path that ends at a module counts too. It may name a function that is called like the module.
+        let any_item: &[&str] = if depth == 1 { &[""] } else { &[] };
+        let imported =
+            file.paths.iter().filter_map(|path| all.find(own, own, &[path, any_item].concat()));
         imports.entry(group(own.clone())).or_default().extend(imported.map(group));
     }
+    imports
+}
+
+fn largest_at_depth(files: &[(&str, String)], depth: usize) -> Vec<String> {
+    let imports = imports(files, depth);
     let reach = |from| {
         let (mut seen, mut open) = (BTreeSet::from([from]), vec![from]);
         while let Some(next) = open.pop() {
