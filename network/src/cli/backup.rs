@@ -19,7 +19,7 @@ use crate::consortium::portals::Home;
 use crate::error::{Failure, Outcome};
 use crate::host::backup::{self, Job, Listed, Manifest};
 use crate::host::catch_up;
-use crate::output::{Output, table};
+use crate::output::{Output, shell_word, table};
 use crate::session::Session;
 use crate::state::NetworkDir;
 
@@ -125,7 +125,7 @@ impl Backup {
                         carecord_portal::restored::sign_out_devices(&home.path())?;
                     }
                 }
-                let root = restored.folder.display();
+                let root = shell_word(&restored.folder);
                 output.result(&restored, || {
                     format!("start it with `carecord network up --dir {root} --detach`")
                 });

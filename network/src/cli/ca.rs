@@ -13,7 +13,7 @@ use crate::cli::target::Folder;
 use crate::error::Outcome;
 use crate::host::bringup;
 use crate::node;
-use crate::output::{Output, table};
+use crate::output::{Output, shell_word, table};
 use crate::state::{NetworkDir, replace_file};
 
 #[derive(Debug, Subcommand)]
@@ -94,7 +94,7 @@ impl Add {
         let node = ca_of(&file, &self.organisation)?;
         let value = json!({"schema": "carecord.ca/v1", "node": node});
         output.result(&value, || {
-            let root = dir.root().display();
+            let root = shell_word(dir.root());
             format!(
                 "{} is the CA of {} at {}; `carecord network up --dir {root} --detach` starts it",
                 node.name, node.organisation, node.address

@@ -15,7 +15,7 @@ use crate::codes::Code;
 use crate::consortium::homes::declared;
 use crate::error::{Failure, Outcome};
 use crate::host::bringup;
-use crate::output::Output;
+use crate::output::{Output, shell_word};
 use crate::session::Session;
 use crate::state;
 use crate::state::NetworkDir;
@@ -124,7 +124,7 @@ impl Demo {
     /// A demo network that is kept can have the portal, too.
     fn suggest_portal(&self, dir: &NetworkDir, output: Output) {
         let place = match is_demo_network(dir) {
-            true => format!(" --dir {}", shell_word(&dir.root().to_string_lossy())),
+            true => format!(" --dir {}", shell_word(dir.root())),
             false if self.dir.is_some() => " --dir carecord-demo".to_owned(),
             false => String::new(),
         };
@@ -183,17 +183,7 @@ pub(super) async fn bring_up(
 
 /// This program as it was called, for a command that can be pasted. `make demo` does not put it on the PATH.
 pub(super) fn program() -> String {
-    std::env::args_os()
-        .next()
-        .map_or_else(|| "carecord".to_owned(), |it| shell_word(&it.to_string_lossy()))
-}
-
-/// Quotes a text for a POSIX shell, if necessary.
-pub(super) fn shell_word(text: &str) -> String {
-    match text.chars().all(|it| it.is_alphanumeric() || "/._-".contains(it)) {
-        true => text.to_owned(),
-        false => format!("'{}'", text.replace('\'', r"'\''")),
-    }
+    std::env::args_os().next().map_or_else(|| "carecord".to_owned(), shell_word)
 }
 
 /// People see the first lines, programs find all in the report.

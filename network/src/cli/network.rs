@@ -24,7 +24,7 @@ pub(super) use charter::export;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Network {
-    /// Start the demo network in the background, with its people registered. The tutorial and the guides use it.
+    /// Start the demo network in the background, with its people registered and a portal. The tutorial and the guides use it.
     Demo(demo::Demo),
     /// Generate certificates, genesis blocks and node configurations, without starting anything.
     Init(init::Init),

@@ -145,6 +145,19 @@ fn nodes_end_with_their_directory_and_the_next_job_gets_their_ports() {
 }
 
 #[test]
+fn a_suggested_command_can_be_pasted_whatever_the_directory_is_called() {
+    let network = small_network(two_ports());
+    let directory = "the job's $dir";
+    let mut init = network.program(PROGRAM);
+    init.args(["network", "init", "--topology", "topology.toml", "--dir", directory]);
+    let said = String::from_utf8(init.output().unwrap().stdout).unwrap();
+    let suggested = said.split('`').nth(1).unwrap().replace("network up", "network down");
+    let mut shell = network.program("sh");
+    let pasted = shell.arg("-c").arg(suggested.replacen("carecord", PROGRAM, 1)).output().unwrap();
+    assert!(pasted.status.success(), "{suggested}: {}", String::from_utf8_lossy(&pasted.stderr));
+}
+
+#[test]
 fn nodes_do_not_keep_the_lock_of_the_job_that_started_them() {
     let network = small_network(two_ports());
     let mut job = network.program("flock");

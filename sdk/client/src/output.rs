@@ -1,6 +1,7 @@
 //! How results are shown: tables for people, JSON for programs, progress on standard error.
 
 mod colour;
+mod shell;
 #[cfg(feature = "cli")]
 mod terminal;
 mod tx_ids;
@@ -11,6 +12,8 @@ use serde::Serialize;
 
 use crate::error::{Failure, Outcome};
 use colour::painted;
+#[doc(hidden)]
+pub use shell::shell_word;
 #[cfg(feature = "cli")]
 pub use terminal::{Step, table};
 

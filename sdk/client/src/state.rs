@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::output::shell_word;
 
 pub use files::{
     INPUT_BYTES_MAX, alone, private_dir, read_at_most, read_credential, read_file, read_stream,
@@ -245,7 +246,7 @@ impl NetworkDir {
             .at(self.root.display());
         // The default directory is relative, so it is not found from inside the network.
         match self.root.ancestors().find(|above| above.join(FILE).exists()) {
-            Some(above) => failure.hint(format!("there is one above it, so add --dir {}", above.display())),
+            Some(above) => failure.hint(format!("there is one above it, so add --dir {}", shell_word(above))),
             None => failure.hint("check the path, which --dir or CARECORD_DIR sets, or create a network here with `carecord network demo` or `carecord network up --topology FILE`"),
         }
     }

@@ -15,7 +15,7 @@ use crate::base::node_config::{NodeConfig, TlsConfig};
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::output::Output;
+use crate::output::{Output, shell_word};
 use crate::state::{read_credential, read_text, replace_file, replace_secret};
 
 const CA_DAYS: u32 = 3_650;
@@ -104,7 +104,7 @@ impl Init {
         output.result(&value, || {
             format!(
                 "{} holds the CA {}; start it with `carecord ca serve --config {}`\nits registrar is {REGISTRAR}, the secret is in {}",
-                home.display(), self.name, home.join("ca.toml").display(),
+                home.display(), self.name, shell_word(home.join("ca.toml")),
                 home.join("registrar.secret").display()
             )
         });

@@ -12,7 +12,7 @@ use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::consortium::renewal;
 use crate::error::{Exit, Failure, Outcome};
-use crate::output::{Output, table};
+use crate::output::{Output, shell_word, table};
 use crate::session::{Session, unusable};
 
 #[derive(Debug, Args)]
@@ -82,7 +82,7 @@ impl Check {
         let total = found.len();
         let cause =
             format!("{ending} of {total} certificates have expired or will within this time");
-        let dir = self.dir.display();
+        let dir = shell_word(&self.dir);
         let hint = format!(
             "`carecord cert renew --dir {dir} --all` renews the nodes' certificates, `--user NAME` a user's, and `--due` all that are due"
         );

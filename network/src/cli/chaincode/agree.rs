@@ -9,7 +9,7 @@ use crate::admin::chaincodes::{self, Definition, Deployment, Proposed};
 use crate::cli::host;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::output::Output;
+use crate::output::{Output, shell_word};
 use crate::session::Session;
 use crate::state::ChannelEntry;
 
@@ -75,7 +75,7 @@ async fn agree(session: &Session, proposed: &Proposed, path: &Path, output: Outp
         false => format!(
             "{name} {version}, sequence {sequence}: approved here, not yet by {}\nthey run `carecord chaincode approve {}`; who completes the majority commits it",
             missing.join(", "),
-            path.display()
+            shell_word(path)
         ),
     });
     if let Some(id) = package_id.as_ref().filter(|_| !missing.is_empty()) {

@@ -7,14 +7,14 @@ use serde_json::json;
 
 use super::up::for_applications;
 use crate::base::demo_network::is_demo_network;
-use crate::cli::demo::{bring_up, program, shell_word};
+use crate::cli::demo::{bring_up, program};
 use crate::cli::run_silently;
 use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::consortium::portals::Home;
 use crate::error::{Failure, Outcome};
 use crate::host::bringup::init_demo;
-use crate::output::{Output, table};
+use crate::output::{Output, shell_word, table};
 use crate::state::NetworkDir;
 use crate::tools::demo::portal::{add_portal, establish};
 
@@ -22,7 +22,7 @@ use crate::tools::demo::portal::{add_portal, establish};
 pub(in crate::cli) struct Demo {
     #[command(flatten)]
     folder: Folder,
-    /// Seconds to wait for the nodes and the chaincodes.
+    /// Seconds to wait at each step of the start, such as for the nodes or the chaincodes.
     #[arg(long, default_value_t = 60, value_name = "SECONDS")]
     timeout: u64,
 }
@@ -84,5 +84,5 @@ impl Demo {
 
 /// A command on the network, ready to be pasted.
 pub(in crate::cli) fn command(dir: &NetworkDir, words: &str) -> String {
-    format!("{} {words} --dir {}", program(), shell_word(&dir.root().to_string_lossy()))
+    format!("{} {words} --dir {}", program(), shell_word(dir.root()))
 }

@@ -9,7 +9,7 @@ use crate::base::topology::Topology;
 use crate::cli::target::Folder;
 use crate::error::Outcome;
 use crate::host::bringup;
-use crate::output::Output;
+use crate::output::{Output, shell_word};
 use crate::state::NetworkDir;
 
 #[derive(Debug, Args)]
@@ -42,7 +42,7 @@ impl Init {
             "users": file.users.len(),
         });
         output.result(&value, || {
-            let root = dir.root().display();
+            let root = shell_word(dir.root());
             format!(
                 "{root} holds the network {}; start it with `carecord network up --dir {root}`",
                 file.name

@@ -12,7 +12,7 @@ use crate::codes::Code;
 use crate::consortium::enrolment;
 use crate::error::{Failure, Outcome};
 use crate::host::bringup;
-use crate::output::Output;
+use crate::output::{Output, shell_word};
 use crate::session::{Session, from_sdk};
 use crate::state::{NetworkDir, replace_file};
 
@@ -63,7 +63,7 @@ impl Sample {
         }
         let (root, plan) = (dir.root(), dir.root().join("plan.json"));
         output.result(&json!({"schema": "carecord.sample/v1", "network": root, "user": CLERK, "plans": [plan]}), || {
-            format!("{} claims wait for {CLERK} on the plan {}\n`carecord network down --dir {}` stops it", SERVICES.len(), plan.display(), root.display())
+            format!("{} claims wait for {CLERK} on the plan {}\n`carecord network down --dir {}` stops it", SERVICES.len(), plan.display(), shell_word(root))
         });
         Ok(())
     }

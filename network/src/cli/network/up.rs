@@ -21,7 +21,7 @@ use crate::error::{Failure, Outcome};
 use crate::host::backup::unfinished;
 use crate::host::bringup::{self, moves};
 use crate::host::{catch_up, test_network, verdict};
-use crate::output::{Output, table};
+use crate::output::{Output, shell_word, table};
 use crate::session::Session;
 use crate::state::{NetworkDir, NetworkFile, remove_if_present};
 
@@ -37,7 +37,7 @@ pub(in crate::cli) struct Up {
     /// Create the network from this topology file, if the directory is new.
     #[arg(long, env = "CARECORD_TOPOLOGY", value_name = "FILE")]
     topology: Option<PathBuf>,
-    /// Create a plain demo network, without home channels or registered people, if the directory is new.
+    /// Create a plain demo network with a portal, without home channels or registered people, if the directory is new.
     #[arg(long, conflicts_with = "topology")]
     demo: bool,
     /// Create a development network with the names, ports and paths of fabric-samples/test-network, if the directory is new.
@@ -52,7 +52,7 @@ pub(in crate::cli) struct Up {
     /// Run in the background: return once the network is up, instead of waiting for Ctrl-C.
     #[arg(long)]
     detach: bool,
-    /// Seconds to wait for the nodes and the chaincodes, and for the vault of a restored host.
+    /// Seconds to wait at each step of the start, such as for the nodes, the chaincodes, or the vault of a restored host.
     #[arg(long, default_value_t = 60, value_name = "SECONDS")]
     timeout: u64,
 }
@@ -363,7 +363,7 @@ fn ways_in(dir: &NetworkDir, file: &NetworkFile, portals: &[String]) -> String {
     let with = |role| own().find(|user| user.role.as_deref() == Some(role));
     let users =
         [with(PATIENT), with("practitioner"), own().find(|user| user.admin)].into_iter().flatten();
-    let root = dir.root().display();
+    let root = shell_word(dir.root());
     let lines = users.map(|user| {
         format!("\n      carecord portal open --dir {root} --as {}", file.full_name(user))
     });
@@ -409,7 +409,7 @@ fn show(dir: &NetworkDir, file: &NetworkFile, begun: Instant, output: Output) {
 
 /// Commands to go on with: people act on the health contracts once they are registered.
 fn next_steps(dir: &NetworkDir, file: &NetworkFile) -> [String; 2] {
-    let root = dir.root().display();
+    let root = shell_word(dir.root());
     let patient = file.users.iter().find(|user| user.role.as_deref() == Some(PATIENT));
     let health = file.chaincodes.iter().any(|chaincode| chaincode.name == carecord_health::NAME);
     match patient.filter(|_| health) {

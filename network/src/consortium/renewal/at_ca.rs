@@ -16,6 +16,7 @@ use crate::admin::ca_client::{ca_of, client, registrar, said};
 use crate::base::process::Process;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::output::shell_word;
 use crate::session::Session;
 use crate::state::NodeEntry;
 
@@ -66,7 +67,7 @@ pub(super) fn required(session: &Session, organisation: &str) -> Outcome<Option<
         "{} is not running, and a certificate issued without it would be missing from its issuance log",
         ca.name
     );
-    let dir = session.dir().root().display();
+    let dir = shell_word(session.dir().root());
     Err(Failure::new(Code::CaUnreachable, cause)
         .at(organisation)
         .hint(format!("nothing was done; `carecord network up --dir {dir} --detach` starts it")))

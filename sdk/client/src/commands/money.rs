@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use crate::codes::Code;
 use crate::commands::acting::{Acting, By, Nothing, minor_units, spelt};
 use crate::error::{Failure, Outcome};
-use crate::output::Output;
+use crate::output::{Output, shell_word};
 use crate::session::from_sdk;
 use crate::state::{read_text, replace_file};
 
@@ -212,7 +212,7 @@ async fn propose(me: &Acting, proposal: &Proposal, file: &Path) -> Outcome<()> {
     let text = serde_json::to_string_pretty(proposal).expect("our own types are always JSON");
     say(me, proposal).await?;
     replace_file(file, text.as_bytes())?;
-    me.note(&format!("for the second organisation: `carecord money approve {}`", file.display()));
+    me.note(&format!("for the second organisation: `carecord money approve {}`", shell_word(file)));
     Ok(())
 }
 

@@ -12,7 +12,7 @@ use clap::Args;
 use crate::circles::Partial;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::output::Output;
+use crate::output::{Output, shell_word};
 use crate::session::{Session, from_sdk, issuer, takes_connections};
 use crate::state::{NodeEntry, UserEntry, read_credential};
 
@@ -158,7 +158,7 @@ impl Caller {
                 return failure;
             }
             let name = session.file().full_name(user);
-            let dir = session.dir().root().display();
+            let dir = shell_word(session.dir().root());
             failure.at(&name).hint(format!(
                 "register the person first: `carecord identity register --dir {dir} {name}`"
             ))
