@@ -5,7 +5,8 @@ use carecord::error::{Failure, Outcome};
 use carecord::topology::DEMO_WITH_HOMES;
 
 use crate::document::Document;
-use crate::trial::Trial;
+use crate::homes::Homes;
+use crate::trial::{DEMO, Trial};
 use crate::{Check, Context, Finding};
 
 /// Pages of `docs/guides`; each starts from a new demo network.
@@ -27,10 +28,12 @@ pub(super) const CHECKS: &[Check] = &[Check {
 
 async fn journeys(context: &Context) -> Outcome<Finding> {
     let (mut commands, mut blocks, mut refused, mut agreed) = (0, 0, 0, true);
+    // For the mixed variant, the trial itself gives one hospital a home channel.
+    let topology = if context.homes == Some(Homes::Mixed) { DEMO } else { DEMO_WITH_HOMES };
     for guide in GUIDES {
         let path = format!("docs/guides/{guide}.md");
         let document = Document::read(&path)?;
-        let trial = Trial::up(context, &format!("journeys-{guide}"), DEMO_WITH_HOMES).await?;
+        let trial = Trial::up(context, &format!("journeys-{guide}"), topology).await?;
         let folder = context.work.join(guide);
         std::fs::create_dir_all(&folder).map_err(|error| Failure::file(&folder, &error))?;
         document.run(REGISTER_PEOPLE, &context.binary, &folder, trial.dir()).await?;
