@@ -16,7 +16,6 @@ mod listener;
 pub(crate) mod liveness;
 mod log_repair;
 mod lost;
-mod moves;
 mod operations;
 mod orderer;
 mod peer;

@@ -64,31 +64,15 @@ pub(super) fn start(config: &NodeConfig, peer: &Arc<Peer>, dir: &Path) -> Outcom
     if config.refresh_key_shares {
         service.allow_refreshes();
     }
-    let sweeping = service.clone();
-    tokio::spawn(async move { sweeping.keep_clean().await });
-    let (copying, pause) = (service.clone(), settings.repair_seconds);
+    let pause = settings.repair_seconds;
     let pause = pause.map_or(REPAIR_PAUSE, |seconds| Duration::from_secs(seconds.max(1).into()));
-    tokio::spawn(async move { copying.keep_copies(pause).await });
-    let repairing = service.clone();
-    tokio::spawn(async move { repairing.keep_repairing().await });
-    tokio::spawn(super::vault_blocks::follow(Arc::clone(peer), service.clone()));
-    tokio::spawn(super::moves::follow(Arc::clone(peer), service.clone()));
-    let (replicating, joined) = (service.clone(), Arc::clone(peer));
-    let channels = move || Vec::from_iter(joined.channels().iter().map(|it| it.id().to_owned()));
-    let (completing, held) = (service.clone(), channels.clone());
-    tokio::spawn(async move { completing.keep_complete(held, pause).await });
-    tokio::spawn(async move { replicating.keep_replicas(channels).await });
-    tokio::spawn(measure_replicas(Arc::clone(peer), service.clone()));
+    let background = service.start(pause);
+    let following = super::vault_blocks::follow(Arc::clone(peer), service.clone());
+    tokio::spawn(async move {
+        let _background = background;
+        following.await;
+    });
     Ok(service)
-}
-
-async fn measure_replicas(peer: Arc<Peer>, vault: VaultService) {
-    const INTERVAL: std::time::Duration = std::time::Duration::from_secs(5);
-    let gauge = carecord_monitoring::VaultMetrics::replicas_behind(&peer.config().metrics.registry);
-    loop {
-        gauge.set(i64::try_from(vault.replicas_behind()).unwrap_or(i64::MAX));
-        tokio::time::sleep(INTERVAL).await;
-    }
 }
 
 /// Adds the vault's services to `routes`. After a restore they refuse calls until the peer has caught up.

@@ -12,7 +12,7 @@ use carecord_health::home;
 use carecord_health::telemetry::events::BATCHES_ERASED;
 use carecord_peer::{Channel, Peer};
 use carecord_proto::protos::ChaincodeEvent;
-use carecord_vault::VaultService;
+use carecord_vault::{VaultMetrics, VaultService};
 use tokio::task::JoinHandle;
 
 use crate::consortium::homes::watch::held_channels;
@@ -30,7 +30,9 @@ struct CatchingUp(HashMap<String, JoinHandle<()>>);
 
 pub(super) async fn follow(peer: Arc<Peer>, vault: VaultService) {
     let (mut seen, mut catching_up) = (HashMap::new(), CatchingUp::default());
+    let replicas_behind = VaultMetrics::replicas_behind(&peer.config().metrics.registry);
     loop {
+        replicas_behind.set(i64::try_from(vault.replicas_behind()).unwrap_or(i64::MAX));
         let channels = peer.channels();
         catching_up.start(&peer, &channels, &vault);
         vault.defer_checks(catching_up.behind(&peer));

@@ -18,7 +18,7 @@ use crate::limits::{CARD_BYTES_MAX, WRAPS_PER_REQUEST};
 use crate::once::Once;
 use crate::refusals::{MORE, Reason};
 use crate::requests::{Asked, id, kid, time_of_release};
-use crate::service::{Inner, now};
+use crate::service::Inner;
 use crate::wraps::{Mark, Named, Storing};
 
 impl Inner {
@@ -40,7 +40,7 @@ impl Inner {
             Step::Release(CardsAsked { transaction_id: ref tx_id, ids }) => {
                 let records = ids.into_iter().map(id).collect::<Result<Vec<_>, _>>()?;
                 let (record, recipient) = (&id(MORE.to_owned())?, &kid(recipient_kid)?);
-                let now = time_of_release(once.at.seconds)?;
+                let now = time_of_release(once.at.seconds, self.now())?;
                 let asked = Asked { channel, record, recipient, tx_id, by, now };
                 answer.released =
                     self.shown(&asked, &records).map_err(|why| self.refuse(&asked, why))?;
@@ -88,7 +88,9 @@ impl Inner {
         let (record, data_key) = (&id(card.record_id)?, id(card.data_key_id)?);
         let state = self.state(channel);
         let is_keeper = access::share_kept(&state, record, &self.organisation()?).is_some();
-        if !is_keeper || !access::may_put_wraps_at(&state, record, &data_key, &once.caller, now()) {
+        if !is_keeper
+            || !access::may_put_wraps_at(&state, record, &data_key, &once.caller, self.now())
+        {
             return Err(Error::Denied);
         }
         let by_owner = access::may_delete_wraps(&state, record, &once.caller);
@@ -97,7 +99,7 @@ impl Inner {
         if is_changed && !by_owner {
             return Err(Error::Denied);
         }
-        if is_changed && !access::held_keys(&self.ranged(channel), record, now()).is_empty() {
+        if is_changed && !access::held_keys(&self.ranged(channel), record, self.now()).is_empty() {
             return Err(Error::OnHold);
         }
         self.check_disk(0)?;
@@ -105,7 +107,7 @@ impl Inner {
         let (wraps, mark) =
             (&[card_row(data_key, &owner, card.sealed)?], Mark::of_client(by_owner));
         let all = [Storing { record, wraps, mark }];
-        self.store.put(channel, &all, &|_, _, _| Ok(by_owner), (once, now()), &self.limits)
+        self.store.put(channel, &all, &|_, _, _| Ok(by_owner), (once, self.now()), &self.limits)
     }
 }
 

@@ -8,8 +8,8 @@ use carecord_health::events::CHART_ACCESS;
 use carecord_health::ids::{Id, KeyHash, Kid};
 use carecord_health::office::CUSTODY_ACCESS;
 use carecord_proto::carecord::vault::{
-    ChartHeader, ChartResponse, ChartWrap, Protect, RecordIds, SignedRequest, Wrap,
-    chart_header::Step, receipt::What,
+    ChartHeader, ChartResponse, ChartWrap, RecordIds, SignedRequest, Wrap, chart_header::Step,
+    receipt::What,
 };
 
 use crate::Error;
@@ -17,6 +17,7 @@ use crate::caller::Verified;
 use crate::limits::{
     CONTENT_BYTES_PER_ANSWER, CONTENTS_PER_REQUEST, RECORDS_PER_REQUEST, WRAPS_PER_REQUEST,
 };
+use crate::protect::Write;
 use crate::receipts::hash;
 use crate::recovery::pending::PendingVersion;
 use crate::refusals::{MORE, Reason};
@@ -26,8 +27,7 @@ use crate::wraps::Which;
 
 /// The part of an authorised request that needs other vaults.
 pub(crate) enum Protection {
-    /// Records of this channel.
-    Committed(String, Protect),
+    Committed(Write),
     Pending(PendingVersion),
 }
 
@@ -39,7 +39,8 @@ impl Inner {
         let caller: Verified<ChartHeader> = self.verify(signed)?;
         self.may_store(&caller.header.channel_id, &caller)?;
         let (once, by) = (caller.once(), &caller.key);
-        let ChartHeader { channel_id: ref channel, recipient_kid, step, .. } = caller.header;
+        let ChartHeader { channel_id: ref channel, recipient_kid, step, written_for, .. } =
+            caller.header;
         let mut answer = ChartResponse::default();
         match step.ok_or(Error::Malformed("no step is named"))? {
             Step::Find(records) => {
@@ -47,13 +48,13 @@ impl Inner {
             }
             Step::Release(ref tx_id) => {
                 let (record, recipient) = (&id(MORE.to_owned())?, &kid(recipient_kid)?);
-                let now = time_of_release(once.at.seconds)?;
+                let now = time_of_release(once.at.seconds, self.now())?;
                 let asked = Asked { channel, record, recipient, tx_id, by, now };
                 answer.released = self.release(&asked).map_err(|why| self.refuse(&asked, why))?;
             }
             Step::ReleaseEach(ref tx_id) => {
                 let (record, recipient) = (&id(MORE.to_owned())?, &kid(recipient_kid)?);
-                let now = time_of_release(once.at.seconds)?;
+                let now = time_of_release(once.at.seconds, self.now())?;
                 let asked = Asked { channel, record, recipient, tx_id, by, now };
                 answer.released =
                     self.release_each(&asked).map_err(|why| self.refuse(&asked, why))?;
@@ -65,7 +66,8 @@ impl Inner {
                 self.store_wraps(channel, by_record(offered.wraps)?, None, &once)?
             }
             Step::Protect(asked) => {
-                return Ok((answer, Some(Protection::Committed(channel.clone(), asked))));
+                let write = Write { channel: channel.clone(), asked, readers: written_for };
+                return Ok((answer, Some(Protection::Committed(write))));
             }
             Step::Pending(keys) => {
                 let version = self.store_pending(channel, keys, &once)?;

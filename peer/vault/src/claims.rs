@@ -129,6 +129,10 @@ impl Usage {
 }
 
 fn take<K: std::hash::Hash + Eq>(amounts: &mut HashMap<K, Amount>, whose: &K, bytes: u64) {
+    debug_assert!(
+        amounts.get(whose).is_some_and(|amount| amount.bytes >= bytes),
+        "only what was counted is taken off a quota"
+    );
     if let Some(amount) = amounts.get_mut(whose) {
         amount.bytes = amount.bytes.saturating_sub(bytes);
         amount.contents = amount.contents.saturating_sub(1);
@@ -178,18 +182,25 @@ impl Store {
         let _writing = self.writing();
         let is_named = is_there() && self.claims_of(&claim.cid)?.is_empty();
         if !is_named {
-            let earlier = self.db.get(claim.key())?;
-            let earlier = earlier.and_then(|value| Claim::parse(&claim.key(), &value));
-            let mut batch = WriteBatch::default();
-            batch.put(claim.key(), claim.value());
-            self.write(batch)?;
-            let mut usage = self.usage.lock();
-            if let Some(earlier) = earlier {
-                usage.take(&earlier);
-            }
-            usage.add(claim);
+            self.note_claim(claim)?;
         }
         place()
+    }
+
+    /// Writes a claim's row, in place of an earlier one of the same caller.
+    pub(crate) fn note_claim(&self, claim: &Claim) -> Result<(), Error> {
+        self.assert_writing();
+        let earlier = self.db.get(claim.key())?;
+        let earlier = earlier.and_then(|value| Claim::parse(&claim.key(), &value));
+        let mut batch = WriteBatch::default();
+        batch.put(claim.key(), claim.value());
+        self.write(batch)?;
+        let mut usage = self.usage.lock();
+        if let Some(earlier) = earlier {
+            usage.take(&earlier);
+        }
+        usage.add(claim);
+        Ok(())
     }
 
     /// The content is named by a committed record: it stays, and counts against nobody.
@@ -223,6 +234,7 @@ impl Store {
     }
 
     fn turn_into(&self, claim: &Claim, kept: &Kept) -> Result<(), Error> {
+        self.assert_writing();
         let mut batch = WriteBatch::default();
         Self::note_kept(kept, &mut batch);
         batch.delete(claim.key());
@@ -275,6 +287,7 @@ impl Store {
     }
 
     fn drop_claim(&self, claim: &Claim) -> Result<(), Error> {
+        self.assert_writing();
         let mut batch = WriteBatch::default();
         batch.delete(claim.key());
         self.write(batch)?;

@@ -26,7 +26,7 @@ use crate::tree::Tree;
 use files::{Files, WHOLE};
 
 pub(crate) use disk::free_bytes;
-pub(crate) use incoming::Incoming;
+pub(crate) use incoming::{Incoming, Whole};
 pub(crate) use stored::{Chunks, Stored};
 
 /// All ciphertexts of a vault.

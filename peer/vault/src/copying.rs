@@ -1,9 +1,5 @@
 //! One copy at another organisation's vault: proven by a random block, sent again where it is lost.
 
-use std::collections::HashMap;
-use std::sync::{Arc, Weak};
-use std::time::SystemTime;
-
 use carecord_comm::Presence;
 use carecord_comm::vault::vault_client::VaultClient;
 use carecord_health::ids::ContentId;
@@ -11,7 +7,6 @@ use carecord_proto::carecord::vault::{
     ProveHeader, PutHeader, PutRequest, SignedRequest, put_request,
 };
 use carecord_proto::vault_name;
-use parking_lot::Mutex;
 use prost::Message;
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
@@ -31,33 +26,20 @@ pub(crate) enum Copy {
     Unreachable,
 }
 
-/// One lock for each content and vault to which a copy is being made.
-#[derive(Default)]
-pub(crate) struct Copying(Mutex<HashMap<(ContentId, String), Weak<Turn>>>);
-
-type Turn = tokio::sync::Mutex<()>;
-
-impl Copying {
-    fn turn(&self, kept: &Kept, to: &Neighbour) -> Arc<Turn> {
-        let mut turns = self.0.lock();
-        turns.retain(|_, turn| turn.strong_count() > 0);
-        let known = turns.entry((kept.cid.clone(), to.address.clone())).or_default();
-        let turn = known.upgrade().unwrap_or_default();
-        *known = Arc::downgrade(&turn);
-        turn
-    }
-}
-
 // === impl VaultService ===
 
 impl VaultService {
     /// Has a vault prove its copy, and sends it one if it has none, or a damaged one.
-    pub(crate) async fn copy_at(&self, neighbour: &Neighbour, kept: &Kept) -> Result<Copy, Error> {
+    pub(crate) async fn copy_at(&self, neighbour: &Neighbour, kept: &Kept) -> Result<Copy, Status> {
         self.copy(neighbour, kept, false).await
     }
 
     /// Like [`Self::copy_at`] for a new upload. A small one is sent without asking first, which saves a round trip.
-    pub(crate) async fn copy_new(&self, neighbour: &Neighbour, kept: &Kept) -> Result<Copy, Error> {
+    pub(crate) async fn copy_new(
+        &self,
+        neighbour: &Neighbour,
+        kept: &Kept,
+    ) -> Result<Copy, Status> {
         self.copy(neighbour, kept, kept.size <= UNASKED_COPY_BYTES).await
     }
 
@@ -66,17 +48,14 @@ impl VaultService {
         neighbour: &Neighbour,
         kept: &Kept,
         is_unasked: bool,
-    ) -> Result<Copy, Error> {
+    ) -> Result<Copy, Status> {
         if self.0.silent.lock().get(&neighbour.address).is_some_and(Presence::is_silent) {
             return Ok(Copy::Unreachable);
         }
         // The second of two callers finds the first one's copy, instead of sending another.
-        let turn = self.0.copying.turn(kept, neighbour);
-        let _turn = turn.lock().await;
-        let inner = Arc::clone(&self.0);
+        let _turn = self.0.copying.take((kept.cid.clone(), neighbour.address.clone())).await;
         let cid = kept.cid.clone();
-        let stored = tokio::task::spawn_blocking(move || inner.contents.stored(cid.as_str()));
-        let stored = stored.await.map_err(|_| Error::Malformed("reading ended early"))??;
+        let stored = self.blocking(move |inner| inner.contents.stored(cid.as_str())).await?;
         if is_unasked {
             let sent = self.note_silence(neighbour, self.send_copy(neighbour, kept, stored));
             return sent.await.unwrap_or(Ok(Copy::Unreachable));
@@ -102,7 +81,7 @@ impl VaultService {
     }
 
     /// The answer to a call. A neighbour that stops responding is left out of further copies until it is back.
-    async fn note_silence<T>(
+    pub(crate) async fn note_silence<T>(
         &self,
         neighbour: &Neighbour,
         call: impl Future<Output = T>,
@@ -120,23 +99,14 @@ impl VaultService {
         neighbour: &Neighbour,
         kept: &Kept,
         stored: Stored,
-    ) -> Result<Copy, Error> {
+    ) -> Result<Copy, Status> {
         let header = self.0.put_request(neighbour, kept)?;
         let (sender, parts) = mpsc::channel(CHUNKS_WAITING);
-        let request = |part| PutRequest { part: Some(part) };
-        let _ = sender.try_send(request(put_request::Part::Header(header)));
-        let reading = tokio::task::spawn_blocking(move || {
-            for chunk in stored.all()? {
-                let part = request(put_request::Part::Chunk(chunk?.into()));
-                if sender.blocking_send(part).is_err() {
-                    break; // the other vault has said what it had to say
-                }
-            }
-            Ok::<(), Error>(())
-        });
+        let _ = sender.try_send(PutRequest { part: Some(put_request::Part::Header(header)) });
         let mut client = VaultClient::new(neighbour.connection.clone());
-        let answer = client.put(ReceiverStream::new(parts)).await;
-        reading.await.map_err(|_| Error::Malformed("reading ended early"))??;
+        let (answer, read) =
+            tokio::join!(client.put(ReceiverStream::new(parts)), self.read_into(sender, stored));
+        read?;
         match answer {
             Ok(_) => Ok(Copy::Sent),
             Err(status) if status.message().starts_with("CR-VLT-024") => Ok(Copy::Proven),
@@ -145,6 +115,27 @@ impl VaultService {
                 Ok(Copy::Unreachable)
             }
         }
+    }
+
+    /// Ends early if the other vault has answered already.
+    async fn read_into(
+        &self,
+        parts: mpsc::Sender<PutRequest>,
+        stored: Stored,
+    ) -> Result<(), Status> {
+        let mut left = stored.tree().size;
+        let mut chunks = self.blocking(move |_| stored.all()).await?;
+        while left > 0 {
+            let read = self.blocking(move |_| Ok((chunks.next().ok_or(Error::Damaged)??, chunks)));
+            let (chunk, rest) = read.await?;
+            chunks = rest;
+            left = left.saturating_sub(chunk.len() as u64);
+            let part = Some(put_request::Part::Chunk(chunk.into()));
+            if parts.send(PutRequest { part }).await.is_err() {
+                break;
+            }
+        }
+        Ok(())
     }
 }
 
@@ -171,7 +162,7 @@ impl Inner {
         kept: &Kept,
         block: u64,
     ) -> Result<SignedRequest, Error> {
-        let (timestamp, nanos) = moment();
+        let (timestamp, nanos) = self.store.moment();
         self.sign(&ProveHeader {
             channel_id: kept.channel.clone(),
             identity: self.ledger.signer().serialized(),
@@ -186,7 +177,7 @@ impl Inner {
     }
 
     fn put_request(&self, to: &Neighbour, kept: &Kept) -> Result<SignedRequest, Error> {
-        let (timestamp, nanos) = moment();
+        let (timestamp, nanos) = self.store.moment();
         self.sign(&PutHeader {
             channel_id: kept.channel.clone(),
             identity: self.ledger.signer().serialized(),
@@ -214,11 +205,6 @@ impl Inner {
         let chunks = stored.and_then(|stored| stored.all());
         chunks.is_ok_and(|mut chunks| chunks.all(|chunk| chunk.is_ok()))
     }
-}
-
-pub(crate) fn moment() -> (i64, u32) {
-    let since = SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap_or_default();
-    (i64::try_from(since.as_secs()).unwrap_or(i64::MAX), since.subsec_nanos())
 }
 
 pub(crate) fn nonce() -> Result<bytes::Bytes, Error> {

@@ -125,7 +125,7 @@ impl Inner {
             recipient: &recipient,
             tx_id: transaction_id,
             by: &caller.key,
-            now: time_of_release(caller.header.timestamp)?,
+            now: time_of_release(caller.header.timestamp, self.now())?,
         };
         let share = self.share(&asked, &caller.msp_id);
         share.map_err(|reason| self.refuse(&asked, reason))

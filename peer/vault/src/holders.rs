@@ -9,7 +9,7 @@ use prost::Message;
 
 use crate::Error;
 use crate::limits::HOLDERS_PER_ANSWER;
-use crate::service::{Inner, now};
+use crate::service::Inner;
 use crate::wraps::range;
 
 impl Inner {
@@ -45,7 +45,9 @@ impl Inner {
             return Ok(Vec::new());
         };
         let of_office = access::officers_keys(&state, &data_key, by);
-        if of_office.is_none() && !access::may_put_wraps_at(&state, record, &data_key, by, now()) {
+        if of_office.is_none()
+            && !access::may_put_wraps_at(&state, record, &data_key, by, self.now())
+        {
             return Ok(Vec::new());
         }
         let mut holders = Vec::new();

@@ -23,7 +23,7 @@ use tonic::Status;
 use crate::copies::Kept;
 use crate::limits::RECORDS_PER_COMPARISON;
 use crate::recovery::reconcile::Report;
-use crate::service::{Inner, now};
+use crate::service::Inner;
 use crate::{Error, Store, VaultService};
 
 const PREFIX: &str = "g/";
@@ -83,7 +83,7 @@ impl VaultService {
             for part in unacknowledged {
                 if inner.is_retracted(&channel, &part.record) {
                     let reason = "the record is retracted".to_owned();
-                    let by_ledger = Acknowledgement { by: String::new(), at: now(), reason };
+                    let by_ledger = Acknowledgement { by: String::new(), at: inner.now(), reason };
                     found.entry(part).or_insert(by_ledger);
                 }
             }

@@ -23,15 +23,16 @@ use rocksdb::WriteBatch;
 use tonic::{Request, Response, Status};
 
 use crate::caller::Verified;
-use crate::contents::Incoming;
 use crate::copies::Kept;
-use crate::copying::unless_silent;
+use crate::missing::{Reason, Wanted};
 use crate::once::Once;
 use crate::recovery::agenda::Need;
 use crate::replication::Lane;
 use crate::requests::id;
-use crate::service::{Inner, now};
-use crate::{Error, Neighbour, Store, VaultService};
+use crate::service::Inner;
+use crate::{Error, Neighbour, VaultService};
+
+pub(crate) use release::Releases;
 
 /// How many records' key shares one request asks for.
 const RECORDS_PER_REQUEST: usize = 50;
@@ -106,58 +107,26 @@ impl VaultService {
     }
 
     async fn receive_contents(&self, arrival: &Arrival, record: &Id) -> Result<(), Status> {
-        let channel = &arrival.moving.destination;
-        let all = versions(&self.0.state(channel), record);
-        for Version { cid, record, version, size, .. } in all {
-            let kept = Kept { cid, channel: channel.clone(), record, version, size };
-            if self.keep_moved(kept.clone(), None).await.is_err() {
-                self.download_moved(arrival, kept).await?;
-            }
+        let PatientMove { destination, source_holders, .. } = &arrival.moving;
+        // On the main channel, any member can have a copy.
+        let mut sources = self.0.ledger.neighbours(&arrival.main);
+        sources.retain(|vault| {
+            source_holders.is_empty()
+                || source_holders.iter().any(|holder| holder.as_str() == vault.msp_id)
+        });
+        let all = versions(&self.0.state(destination), record);
+        for Version { cid, version, size, .. } in all {
+            let channel = destination.clone();
+            let kept = Kept { cid, channel, record: record.clone(), version, size };
+            let reason = Reason::Moved { main: arrival.main.clone() };
+            self.fetch_from(&sources, Wanted { kept, reason }).await.map_err(|unsupplied| {
+                let cause = unsupplied.reason;
+                Status::unavailable(format!(
+                    "no vault supplied version {version} of record {record}: {cause}"
+                ))
+            })?;
         }
         Ok(())
-    }
-
-    async fn download_moved(&self, arrival: &Arrival, kept: Kept) -> Result<(), Status> {
-        // On the main channel, any member can have a copy.
-        let (holders, mut vaults) =
-            (&arrival.moving.source_holders, self.0.ledger.neighbours(&arrival.main));
-        vaults.retain(|vault| {
-            holders.is_empty() || holders.iter().any(|it| it.as_str() == vault.msp_id)
-        });
-        let mut cause = String::new();
-        for vault in &vaults {
-            let download =
-                self.download(vault, Kept { channel: arrival.main.clone(), ..kept.clone() });
-            let download = unless_silent(vault, download);
-            match async { self.keep_moved(kept.clone(), Some(download.await?)).await }.await {
-                Ok(()) => return Ok(()),
-                Err(status) => status.message().clone_into(&mut cause),
-            }
-        }
-        let Kept { record, version, .. } = kept;
-        Err(Status::unavailable(format!(
-            "no vault supplied version {version} of record {record}: {cause}"
-        )))
-    }
-
-    /// Keeps a download, or else the copy that is here already, for the destination channel.
-    async fn keep_moved(&self, kept: Kept, download: Option<Incoming>) -> Result<(), Status> {
-        self.blocking(move |inner| {
-            match download {
-                Some(download) => download.finish()?.place()?,
-                None if inner.store.has(&kept.key())?
-                    && inner.contents.has(kept.cid.as_str())? =>
-                {
-                    return Ok(());
-                }
-                None if inner.holds(&kept.cid) => {}
-                None => return Err(Error::NoContent),
-            }
-            let mut batch = WriteBatch::default();
-            Store::note_kept(&kept, &mut batch);
-            inner.store.write(batch)
-        })
-        .await
     }
 }
 
@@ -168,7 +137,8 @@ impl Inner {
         let ReceiveHeader { channel_id: main, patient_id, destination, round, finished, .. } =
             &caller.header;
         let (patient, state) = (id(patient_id.clone())?, self.ranged(destination));
-        let Some(moving) = vaults::move_to(&self.state(main), &patient, destination, now()) else {
+        let Some(moving) = vaults::move_to(&self.state(main), &patient, destination, self.now())
+        else {
             return Ok(None);
         };
         let is_mover = caller.msp_id == moving.to.as_str() && caller.reader == Reader::Operator;

@@ -16,7 +16,7 @@ use crate::limits::{BATCH_KEYS, PENDING_WRAPS_MAX};
 use crate::once::Once;
 use crate::recovery::pending::PendingVersion;
 use crate::requests::id;
-use crate::service::{Inner, now};
+use crate::service::Inner;
 use crate::storing::offered;
 use crate::wraps::{Mark, Named, Storing, Which, range};
 use crate::{Error, Store};
@@ -87,7 +87,7 @@ impl Inner {
         }
         self.check_disk(0)?;
         let caller = once.caller.clone();
-        let note = Note { channel: channel.to_owned(), record, data_key, caller, at: now() };
+        let note = Note { channel: channel.to_owned(), record, data_key, caller, at: self.now() };
 
         let mut writing = self.store.writing();
         self.may_be_pending(&note)?;

@@ -8,15 +8,27 @@ use tonic::Status;
 use crate::copies::{COPIES, Kept};
 use crate::copying::Copy;
 use crate::limits::{COPY_TRIES, UPLOAD_COPY_WAIT, WRAPS_PER_REQUEST};
+use crate::missing::Reason;
 use crate::pacing::pause_before;
 use crate::recovery::reconcile::Purpose;
 use crate::replication::Lane;
 use crate::requests::id;
 use crate::{Error, VaultService};
 
+/// A write whose shares the client has stored.
+pub(crate) struct Write {
+    pub(crate) channel: String,
+    pub(crate) asked: Protect,
+    /// The key ids of the readers whose shares it stored. Clients of 0.4.0 name none.
+    pub(crate) readers: Vec<String>,
+}
+
 impl VaultService {
-    pub(crate) async fn protect(&self, channel: &str, asked: Protect) -> Result<(), Status> {
-        if asked.record_ids.len().max(asked.absent.len()) > WRAPS_PER_REQUEST {
+    pub(crate) async fn protect(&self, write: Write) -> Result<(), Status> {
+        let Write { ref channel, asked, readers } = write;
+        if asked.record_ids.len().max(asked.absent.len()) > WRAPS_PER_REQUEST
+            || readers.len() > self.0.limits.wraps_per_version
+        {
             return Err(Error::TooManyWraps.into());
         }
         let records = asked.record_ids.into_iter().map(id).collect::<Result<Vec<_>, _>>()?;
@@ -42,7 +54,8 @@ impl VaultService {
         if exposed.is_empty() {
             Ok(())
         } else {
-            self.protect_shares(channel, exposed, absent).await
+            let readers = readers.into_iter().collect();
+            self.protect_shares(channel, exposed, Purpose::Protect { absent, readers }).await
         }
     }
 
@@ -64,9 +77,9 @@ impl VaultService {
         &self,
         channel: &str,
         records: Vec<Id>,
-        absent: Vec<MspId>,
+        purpose: Purpose,
     ) -> Result<(), Status> {
-        let report = self.reconcile(channel, records, Purpose::Protect(absent)).await?;
+        let report = self.reconcile(channel, records, purpose).await?;
         self.wait_for_replicas(Lane::Keys).await;
         report.outage.map_or(Ok(()), |cause| Err(Error::Unprotected(cause).into()))
     }
@@ -95,7 +108,8 @@ impl VaultService {
         };
         if !self.has_content(kept).await {
             // A storage contract may have placed it elsewhere.
-            return !(places.is_here || places.is_home) || self.fetch_content(kept).await;
+            let is_elsewhere = !(places.is_here || places.is_home);
+            return is_elsewhere || self.fetch(kept, Reason::Named).await.is_ok();
         }
         for other in &places.others {
             if matches!(self.copy_at(other, kept).await, Ok(Copy::Proven | Copy::Sent)) {

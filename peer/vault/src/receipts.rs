@@ -9,7 +9,7 @@ use carecord_proto::hash::sha256;
 use prost::Message;
 
 use crate::Error;
-use crate::service::{Inner, now};
+use crate::service::Inner;
 
 /// The form of receipts.
 const VERSION: u32 = 1;
@@ -74,7 +74,7 @@ impl Inner {
             channel_id: channel.to_owned(),
             identity: signer.serialized(),
             vault: self.name.clone(),
-            timestamp: now(),
+            timestamp: self.now(),
             request_hash: request_hash.cloned().unwrap_or_default(),
             what: Some(what),
         }

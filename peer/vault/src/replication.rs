@@ -7,7 +7,6 @@
 //!
 //! Merging is idempotent and independent of order, so there is no leader. A write is confirmed once the responsive replicas have it.
 
-mod contents;
 mod journal;
 mod link;
 mod merge;
@@ -30,6 +29,7 @@ use crate::{Error, Neighbour, Store, VaultService};
 pub(crate) use journal::Journal;
 pub(crate) use link::Links;
 pub(crate) use rows::Lane;
+pub(crate) use sender::Replicas;
 
 /// The names of all vaults that are or were replicas of this one.
 const NAMES: &str = "m/";

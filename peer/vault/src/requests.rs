@@ -18,7 +18,7 @@ use crate::cards::nobody;
 use crate::once::Once;
 use crate::receipts::hash;
 use crate::refusals::Reason;
-use crate::service::{Inner, now};
+use crate::service::Inner;
 use crate::wraps::Which;
 
 /// The chaincode whose events are evidence.
@@ -48,7 +48,7 @@ impl Inner {
             recipient: &recipient,
             tx_id: transaction_id,
             by: &caller.key,
-            now: time_of_release(caller.header.timestamp)?,
+            now: time_of_release(caller.header.timestamp, self.now())?,
         };
         self.wrap(&asked).map_err(|reason| self.refuse(&asked, reason))
     }
@@ -141,7 +141,7 @@ impl Inner {
             if !access::may_delete_wraps(&self.state(channel), record, &once.caller) {
                 return Err(Error::Denied);
             }
-            let held = access::held_keys(&self.ranged(channel), record, now());
+            let held = access::held_keys(&self.ranged(channel), record, self.now());
             if held
                 .iter()
                 .any(|kid| which.recipient.is_none_or(|named| named == kid || *named == card))
@@ -156,7 +156,7 @@ impl Inner {
                 _ => deletable.push(record.clone()),
             }
         }
-        let deleted = self.store.delete((channel, &deletable), which, (once, now()))?;
+        let deleted = self.store.delete((channel, &deletable), which, (once, self.now()))?;
         let deleted = BTreeMap::from_iter(deletable.iter().zip(deleted));
         let deletion = |record: &Id| Deletion {
             record_id: record.to_string(),
@@ -175,7 +175,7 @@ impl Inner {
             self.ledger.as_ref(),
             (&self.name, &|name: &str| self.answers_to(name)),
             signed,
-            now(),
+            self.now(),
         )
     }
 
@@ -199,8 +199,7 @@ impl Inner {
 /// The vault's time, for a request for keys that was signed at `signed_at`.
 ///
 /// An access that is dated further ahead would be denied, and its reader would take that for a missing key.
-pub(crate) fn time_of_release(signed_at: i64) -> Result<i64, Error> {
-    let now = now();
+pub(crate) fn time_of_release(signed_at: i64, now: i64) -> Result<i64, Error> {
     if signed_at.saturating_sub(now) > access::CLOCK_SKEW {
         Err(Error::ClockAhead)
     } else {
@@ -229,8 +228,8 @@ mod tests {
 
     #[test]
     fn a_reader_whose_clock_is_ahead_is_told_so_and_one_whose_clock_is_behind_is_served() {
-        assert!(matches!(time_of_release(now() + 600), Err(Error::ClockAhead)));
-        assert!(time_of_release(now() + access::CLOCK_SKEW).is_ok());
-        assert!(time_of_release(now() - 600).is_ok());
+        assert!(matches!(time_of_release(600, 0), Err(Error::ClockAhead)));
+        assert!(time_of_release(access::CLOCK_SKEW, 0).is_ok());
+        assert!(time_of_release(0, 600).is_ok());
     }
 }

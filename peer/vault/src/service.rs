@@ -3,10 +3,10 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
-use std::time::{SystemTime, UNIX_EPOCH};
 
 use carecord_comm::Presence;
 use carecord_comm::vault::vault_server::Vault;
+use carecord_health::ids::ContentId;
 use carecord_proto::carecord::vault::{
     CardsHeader, CardsResponse, ChartHeader, ChartResponse, CustodianResponse, DeleteWrapsResponse,
     ErasuresResponse, GetResponse, ProveResponse, PutRequest, PutResponse, PutWrapsHeader,
@@ -15,23 +15,21 @@ use carecord_proto::carecord::vault::{
 };
 use carecord_sealing::EncryptionKey;
 use parking_lot::Mutex;
-use tokio::sync::{Notify, Semaphore, mpsc};
+use tokio::sync::{Semaphore, mpsc, oneshot};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Code, Request, Response, Status, Streaming};
 
 use crate::chart::Protection;
-use crate::copying::Copying;
-use crate::limits::{
-    CHUNKS_WAITING, RETRY_PAUSE, SWEEP_PAUSE, SWEEP_REST, SWEEP_REST_MAX, TRANSFER_PAUSE_MAX,
-    WRITE_THREADS,
-};
+use crate::failures::Failures;
+use crate::limits::{CHUNKS_WAITING, TRANSFER_PAUSE_MAX, WRITE_THREADS};
+use crate::missing::Missing;
 use crate::outgoing::Outgoing;
 use crate::recovery::agenda::Agenda;
-use crate::repair::Suspects;
 use crate::replicate::Fresh;
 use crate::replication::{Lane, Links};
-use crate::sweep::{Erasures, Swept};
+use crate::sweep::DueErasures;
 use crate::transfers::Transfers;
+use crate::turns::Turns;
 use crate::{Contents, Error, Ledger, Limits, Store, VaultMetrics};
 
 /// The service; cheap to clone.
@@ -50,23 +48,24 @@ pub(crate) struct Inner {
     pub(crate) limits: Limits,
     pub(crate) transfers: Arc<Transfers>,
     /// When contents were last looked through on behalf of somebody over their quota.
-    pub(crate) settled: Mutex<Option<std::time::Instant>>,
+    pub(crate) settled: Mutex<Option<tokio::time::Instant>>,
     /// The wrap with which the next sweep goes on; empty to begin anew.
     pub(crate) looked_at: Mutex<String>,
     /// Contents that are named since the copies were looked after.
     pub(crate) fresh: Fresh,
     /// Neighbours that fell silent since the last round of copies began, by their addresses.
     pub(crate) silent: Mutex<HashMap<String, Presence>>,
-    pub(crate) copying: Copying,
+    /// The copies that are being made, by content and by the other vault's address.
+    pub(crate) copying: Turns<(ContentId, String)>,
     pub(crate) agenda: Agenda,
     pub(crate) may_refresh: AtomicBool,
     /// Whether copies may lie here for a move that has not ended.
     pub(crate) has_open_moves: AtomicBool,
     pub(crate) links: Links,
-    pub(crate) suspects: Suspects,
+    pub(crate) missing: Missing,
+    pub(crate) failures: Failures,
     pub(crate) metrics: VaultMetrics,
-    /// Told when there is something to sweep before its time.
-    due: Notify,
+    pub(crate) erasures: DueErasures,
     /// Separate, so that a stalled content store does not delay a revocation.
     content_writers: Semaphore,
     key_writers: Semaphore,
@@ -85,80 +84,30 @@ impl VaultService {
         limits: Limits,
         metrics: VaultMetrics,
     ) -> Self {
-        let name = name.to_owned();
-        let store = Arc::new(store);
-        let (transfers, settled) = (Arc::default(), Mutex::default());
-        let (fresh, due) = (Fresh::default(), Notify::new());
         Self(Arc::new(Inner {
-            name,
+            name: name.to_owned(),
             ledger,
             contents,
-            store,
+            store: Arc::new(store),
             custodian,
             limits,
-            transfers,
-            settled,
+            transfers: Arc::default(),
+            settled: Mutex::default(),
             looked_at: Mutex::default(),
-            fresh,
+            fresh: Fresh::default(),
             silent: Mutex::default(),
-            copying: Copying::default(),
+            copying: Turns::default(),
             agenda: Agenda::default(),
             may_refresh: AtomicBool::new(false),
             has_open_moves: AtomicBool::new(true),
             links: Links::default(),
-            suspects: Suspects::default(),
+            missing: Missing::default(),
+            failures: Failures::default(),
             metrics,
-            due,
+            erasures: DueErasures::default(),
             content_writers: Semaphore::new(WRITE_THREADS),
             key_writers: Semaphore::new(WRITE_THREADS),
         }))
-    }
-
-    /// Removes contents that no record names and those of erased records, now and then, until the future is dropped.
-    pub async fn keep_clean(&self) {
-        if self.0.limits.unnamed_seconds == 0 {
-            tracing::warn!("contents that no record names are never removed, as configured");
-        }
-        let (mut erasures, mut retry) = (Erasures::Due, RETRY_PAUSE);
-        loop {
-            let begun = std::time::Instant::now();
-            let swept = self.sweep_with(erasures, now()).await;
-            if let Err(status) = &swept {
-                tracing::warn!(reason = status.message(), "contents could not be looked through");
-            }
-            tokio::time::sleep((begun.elapsed() * SWEEP_REST).min(SWEEP_REST_MAX)).await;
-            // A sweep that has failed, for example on a full disk, may have left an erasure undone.
-            retry = if swept.is_ok() { RETRY_PAUSE } else { (retry * 2).min(SWEEP_REST_MAX) };
-            let pause = if swept.is_ok() { SWEEP_PAUSE } else { retry };
-            let is_called = tokio::time::timeout(pause, self.0.due.notified()).await.is_ok();
-            erasures = if is_called || swept.is_err() { Erasures::Due } else { Erasures::None };
-        }
-    }
-
-    /// Has [`Self::keep_clean`] look through the contents before its time: the ledger has erased a record.
-    pub fn sweep_soon(&self) {
-        self.0.due.notify_one();
-    }
-
-    /// Looks through wraps, the contents that no record names and those of erased ones, as of `now`.
-    pub async fn sweep(&self, now: i64) -> Result<Swept, Status> {
-        self.sweep_with(Erasures::Due, now).await
-    }
-
-    async fn sweep_with(&self, erasures: Erasures, now: i64) -> Result<Swept, Status> {
-        self.blocking(move |inner| {
-            inner.drop_stale(now)?;
-            inner.sweep(erasures, now)
-        })
-        .await
-    }
-
-    /// Like [`Self::sweep`], but looks at all wraps instead of the next batch.
-    pub async fn sweep_all(&self, now: i64) -> Result<Swept, Status> {
-        self.blocking(move |inner| {
-            inner.drop_all_stale(now).and_then(|()| inner.sweep(Erasures::Due, now))
-        })
-        .await
     }
 
     /// Runs a check or a disk access beside the runtime's threads.
@@ -167,11 +116,14 @@ impl VaultService {
         work: impl FnOnce(&Inner) -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Status> {
         let inner = Arc::clone(&self.0);
-        let done = tokio::task::spawn_blocking(move || {
-            work(&inner).inspect_err(|it| inner.note_failure(it))
-        })
-        .await;
-        Ok(done.map_err(|_| Status::internal("vault request ended early"))??)
+        let (sender, done) = oneshot::channel();
+        self.0.store.machine.run_blocking(Box::new(move || {
+            let result = work(&inner).inspect_err(|error| inner.note_failure(error));
+            // Whoever has the answer may drop the vault and open its stores again.
+            drop(inner);
+            let _ = sender.send(result);
+        }));
+        Ok(done.await.map_err(|_| Status::internal("vault request ended early"))??)
     }
 
     /// Like [`Self::blocking`], once fewer than [`WRITE_THREADS`] steps of uploads are running.
@@ -349,7 +301,7 @@ impl Vault for VaultService {
         let served = self.after_commit::<ChartHeader, _, _>(request, serve).await?;
         let (answer, protecting) = served.into_inner();
         match protecting {
-            Some(Protection::Committed(channel, asked)) => self.protect(&channel, asked).await?,
+            Some(Protection::Committed(write)) => self.protect(write).await?,
             Some(Protection::Pending(version)) => self.protect_pending(version).await?,
             None => {}
         }
@@ -406,9 +358,4 @@ async fn part(parts: &mut Streaming<PutRequest>) -> Result<Option<put_request::P
     let next = tokio::time::timeout(TRANSFER_PAUSE_MAX, parts.message()).await;
     let next = next.map_err(|_| Status::from(Error::Stalled))??;
     Ok(next.and_then(|request| request.part))
-}
-
-pub(crate) fn now() -> i64 {
-    let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    i64::try_from(since.as_secs()).unwrap_or(i64::MAX)
 }

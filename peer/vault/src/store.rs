@@ -28,6 +28,7 @@
 
 use std::ops::ControlFlow;
 use std::path::Path;
+use std::sync::Arc;
 
 use carecord_database::{Access, Database};
 use parking_lot::{Mutex, MutexGuard};
@@ -35,6 +36,7 @@ use rocksdb::{Options, PrefixRange, ReadOptions, WriteBatch};
 
 use crate::Error;
 use crate::claims::Usage;
+use crate::machine::{Machine, System};
 use crate::once::Remembered;
 use crate::pulse::{Pulse, Writes};
 use crate::replication::Journal;
@@ -56,6 +58,7 @@ pub struct Store {
     /// One at a time: rewriting tables is the dearest thing that a request can cause.
     pub(crate) compactions: Mutex<()>,
     pub(crate) journal: Journal,
+    pub(crate) machine: Arc<dyn Machine>,
     pulse: Pulse,
 }
 
@@ -76,6 +79,7 @@ impl Store {
             usage: Mutex::default(),
             compactions: Mutex::default(),
             journal: Journal::new()?,
+            machine: Arc::new(System),
             pulse: Pulse::new(),
         };
         store.resume_journal()?;
@@ -83,6 +87,17 @@ impl Store {
         *store.usage.lock() = Usage::read(&store)?;
         store.forget(now)?;
         Ok(store)
+    }
+
+    /// The same store for a vault that runs on another machine than this process's.
+    #[must_use]
+    pub fn on(self, machine: Arc<dyn Machine>) -> Self {
+        Self { machine, ..self }
+    }
+
+    /// For functions that read a row and then change it, and whose callers hold [`Self::writing`].
+    pub(crate) fn assert_writing(&self) {
+        debug_assert!(self.writes.is_locked(), "rows are read and changed under the write lock");
     }
 
     /// Nobody else writes while the answer lives.

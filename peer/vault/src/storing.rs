@@ -11,7 +11,7 @@ use crate::caller::Verified;
 use crate::limits::{WRAP_LENGTHS, WRAPS_PER_REQUEST};
 use crate::once::Once;
 use crate::requests::{id, kid, unless_empty};
-use crate::service::{Inner, now};
+use crate::service::Inner;
 use crate::wraps::{Mark, Named, Storing};
 
 /// A wrap, or a share of one, and whose key it is for.
@@ -24,6 +24,7 @@ struct Offer<'a> {
     by: &'a KeyHash,
     /// A referral, or a records office's request.
     referral: Option<&'a Id>,
+    now: i64,
 }
 
 // === impl Inner ===
@@ -59,7 +60,8 @@ impl Inner {
         let mut checked = BTreeMap::new();
         for (record, wraps) in by_record {
             let wraps = wraps.into_iter().map(offered).collect::<Result<Vec<_>, _>>()?;
-            Offer { state: &state, record: &record, by, referral }.check(&wraps, &own)?;
+            Offer { state: &state, record: &record, by, referral, now: self.now() }
+                .check(&wraps, &own)?;
             let wraps: Vec<Named> = wraps.into_iter().map(|(_, named)| named).collect();
             let by_owner = access::may_delete_wraps(&state, &record, by);
             let mark = Mark { written: once.at.to_nanos(), ..Mark::of_client(by_owner) };
@@ -78,7 +80,7 @@ impl Inner {
             // The author replaces what somebody else stored under the data key before it was committed.
             let note = self.store.note(channel, record, data_key)?.filter(|_| referral.is_none());
             Ok(note.is_some_and(|it| {
-                !access::may_put_wraps_at(&state, record, data_key, &it.caller, now())
+                !access::may_put_wraps_at(&state, record, data_key, &it.caller, self.now())
             }))
         };
         let all = checked.iter().map(|(record, (wraps, mark))| Storing {
@@ -86,7 +88,13 @@ impl Inner {
             wraps,
             mark: mark.clone(),
         });
-        self.store.put(channel, &Vec::from_iter(all), &may_replace, (once, now()), &self.limits)
+        self.store.put(
+            channel,
+            &Vec::from_iter(all),
+            &may_replace,
+            (once, self.now()),
+            &self.limits,
+        )
     }
 
     /// Whether a legal hold keeps this wrap: there is none to an earlier key of the owner's, from which it could be made again.
@@ -96,7 +104,7 @@ impl Inner {
         data_key: &Id,
         recipient: &Kid,
     ) -> Result<bool, Error> {
-        let held = access::held_keys(&self.ranged(channel), record, now());
+        let held = access::held_keys(&self.ranged(channel), record, self.now());
         let Some(at) = held.iter().position(|kid| kid == recipient) else { return Ok(false) };
         for earlier in &held[at + 1..] {
             if self.store.get(channel, record, data_key, earlier)?.is_some() {
@@ -135,16 +143,15 @@ impl Offer<'_> {
     }
 
     fn may_put(&self, wraps: &[Offered]) -> bool {
-        let Self { state, record, by, referral } = self;
+        let Self { state, record, by, referral, now } = *self;
         if let Some(referral) = referral {
-            let now = now();
             return wraps.iter().all(|(to, (data_key, ..))| {
-                access::may_pass_on(*state, &Passing { referral, record, data_key, to, now }, by)
-                    || access::may_restore(*state, referral, (record, data_key), by, now)
+                access::may_pass_on(state, &Passing { referral, record, data_key, to, now }, by)
+                    || access::may_restore(state, referral, (record, data_key), by, now)
             });
         }
         let data_keys: BTreeSet<&Id> = wraps.iter().map(|(_, (data_key, ..))| data_key).collect();
-        data_keys.into_iter().all(|id| access::may_put_wraps_at(*state, record, id, by, now()))
+        data_keys.into_iter().all(|id| access::may_put_wraps_at(state, record, id, by, now))
     }
 }
 

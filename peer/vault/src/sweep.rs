@@ -1,15 +1,21 @@
 //! The sweep: contents that a record or an anchor names are kept for good, those whose time is over or whose record is erased are removed.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
 use carecord_health::ids::ContentId;
+use tokio::time::Instant;
+use tonic::Status;
 
-use crate::Error;
 use crate::claims::Claim;
-use crate::limits::REQUEST_WINDOW_SECONDS;
+use crate::limits::{REQUEST_WINDOW_SECONDS, RETRY_PAUSE, SWEEP_PAUSE, SWEEP_REST, SWEEP_REST_MAX};
 use crate::once::forget_requests;
-use crate::service::{Inner, now};
+use crate::scheduler::{Alarm, Job, Next};
+use crate::service::Inner;
 use crate::uploads::is_named;
+use crate::{Error, VaultService};
 
 /// What a sweep found.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -29,6 +35,81 @@ pub struct Swept {
 pub(crate) enum Erasures {
     Due,
     None,
+}
+
+/// Whether the ledger has erased a record since the last sweep began.
+#[derive(Default)]
+pub(crate) struct DueErasures {
+    are_due: AtomicBool,
+    pub(crate) alarm: Arc<Alarm>,
+}
+
+/// Sweeps after each erasure, and now and then.
+pub(crate) struct Sweeps {
+    vault: VaultService,
+    /// Whether the last sweep ended well. One that has failed, for example on a full disk, may have left an erasure undone.
+    is_clean: bool,
+    retry: Duration,
+}
+
+impl Sweeps {
+    pub(crate) fn new(vault: VaultService) -> Self {
+        if vault.0.limits.unnamed_seconds == 0 {
+            tracing::warn!("contents that no record names are never removed, as configured");
+        }
+        Self { vault, is_clean: false, retry: RETRY_PAUSE }
+    }
+}
+
+impl Job for Sweeps {
+    async fn step(&mut self) -> Next {
+        let begun = Instant::now();
+        let is_due = self.vault.0.erasures.are_due.swap(false, Ordering::SeqCst) || !self.is_clean;
+        let erasures = if is_due { Erasures::Due } else { Erasures::None };
+        self.is_clean = false;
+        let next = match self.vault.sweep_with(erasures, self.vault.0.now()).await {
+            Ok(_) => {
+                self.is_clean = true;
+                self.retry = RETRY_PAUSE;
+                Next::routine(SWEEP_PAUSE)
+            }
+            Err(status) => {
+                tracing::warn!(reason = status.message(), "contents could not be looked through");
+                self.retry = (self.retry * 2).min(SWEEP_REST_MAX);
+                Next::unfinished(self.retry)
+            }
+        };
+        next.after_rest((begun.elapsed() * SWEEP_REST).min(SWEEP_REST_MAX))
+    }
+}
+
+impl VaultService {
+    /// Has the contents looked through before their time: the ledger has erased a record.
+    pub fn sweep_soon(&self) {
+        self.0.erasures.are_due.store(true, Ordering::SeqCst);
+        self.0.erasures.alarm.raise();
+    }
+
+    /// Looks through wraps, the contents that no record names and those of erased ones, as of `now`.
+    pub async fn sweep(&self, now: i64) -> Result<Swept, Status> {
+        self.sweep_with(Erasures::Due, now).await
+    }
+
+    async fn sweep_with(&self, erasures: Erasures, now: i64) -> Result<Swept, Status> {
+        self.blocking(move |inner| {
+            inner.drop_stale(now)?;
+            inner.sweep(erasures, now)
+        })
+        .await
+    }
+
+    /// Like [`Self::sweep`], but looks at all wraps instead of the next batch.
+    pub async fn sweep_all(&self, now: i64) -> Result<Swept, Status> {
+        self.blocking(move |inner| {
+            inner.drop_all_stale(now).and_then(|()| inner.sweep(Erasures::Due, now))
+        })
+        .await
+    }
 }
 
 // === impl Inner ===
@@ -75,7 +156,8 @@ impl Inner {
     /// Goes by the clock that admits requests, whatever time the sweep was given.
     fn forget_requests(&self) -> Result<(), Error> {
         let channels = self.ledger.channels();
-        let confirmed = channels.iter().map(|channel| self.confirmed_time(channel, now())).max();
+        let confirmed =
+            channels.iter().map(|channel| self.confirmed_time(channel, self.now())).max();
         forget_requests(&self.store, confirmed.unwrap_or(0))
     }
 

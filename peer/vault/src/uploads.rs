@@ -1,7 +1,5 @@
 //! Uploads: room is reserved before the first byte, and a content counts against its sender until a record names it.
 
-use std::time::Instant;
-
 use carecord_health::access;
 use carecord_health::ids::ContentId;
 use carecord_health::telemetry::vaults;
@@ -9,18 +7,20 @@ use carecord_proto::carecord::vault::{
     Custody, GetHeader, PutHeader, PutResponse, SignedRequest, receipt::What,
 };
 use rocksdb::WriteBatch;
+use tokio::time::Instant;
 
+use crate::Error;
 use crate::caller::Verified;
 use crate::claims::{Claim, Room};
 use crate::contents::{self, Incoming};
 use crate::copies::Kept;
 use crate::limits::{CONTENT_BYTES_MAX, SETTLE_PAUSE};
+use crate::missing::{Reason, Wanted};
 use crate::outgoing::Outgoing;
 use crate::receipts::hash;
 use crate::requests::id;
-use crate::service::{Inner, now};
+use crate::service::Inner;
 use crate::transfers::Place;
-use crate::{Error, Store};
 
 /// An upload under way: what it is for, and what it holds until it ends.
 pub(crate) struct Upload {
@@ -52,14 +52,14 @@ impl Inner {
         }
         let once = caller.once();
         let place = self.transfers.enter(&caller.msp_id, &caller.key)?;
-        let claim = claim_of(caller, now())?;
+        let claim = claim_of(caller, self.now())?;
         let is_copy = is_from_peer && self.is_named_copy(&claim)?;
         self.check_disk(claim.size)?;
         let room = if is_copy { None } else { Some(self.room_for(&claim)?) };
         let incoming = self.contents.begin(claim.cid.as_str(), claim.size)?;
         let mut batch = WriteBatch::default();
         let mut writing = self.store.writing();
-        writing.admit(&self.store, &once, now(), &mut batch)?;
+        writing.admit(&self.store, &once, self.now(), &mut batch)?;
         self.store.write(batch)?;
         drop(writing);
         let request = signed.clone();
@@ -75,13 +75,9 @@ impl Inner {
         let root = whole.root();
         let claim = &upload.claim;
         if upload.is_copy {
-            if self.is_content_erased(&Kept::of(claim)) {
-                return Err(Error::Denied); // since it began
+            if !self.admit(&copy_of(claim), Some(whole))? {
+                return Err(Error::Denied); // erased or moved since it began
             }
-            whole.place()?;
-            let mut batch = WriteBatch::default();
-            Store::note_kept(&Kept::of(claim), &mut batch);
-            self.store.write(batch)?;
         } else {
             let is_there = self.contents.has(claim.cid.as_str())?;
             // For what lies here without a note of what names it, none begins now: it was kept before there were notes.
@@ -112,10 +108,8 @@ impl Inner {
             return Ok(is_named);
         }
         // Here already, perhaps from when no record named it: from now on its copies are looked after.
-        let mut batch = WriteBatch::default();
-        Store::note_kept(&Kept::of(claim), &mut batch);
-        self.store.write(batch)?;
-        Err(Error::Held)
+        let is_wanted = self.admit(&copy_of(claim), None)?;
+        Err(if is_wanted { Error::Held } else { Error::Denied })
     }
 
     /// Registered people fetch contents, and other vaults do.
@@ -172,6 +166,10 @@ impl Inner {
         }
         may
     }
+}
+
+fn copy_of(claim: &Claim) -> Wanted {
+    Wanted { kept: Kept::of(claim), reason: Reason::Named }
 }
 
 fn claim_of(caller: Verified<PutHeader>, now: i64) -> Result<Claim, Error> {

@@ -1,7 +1,7 @@
 //! Checks of the ciphertexts that this vault keeps: the routine read-back, and an operator's check of all.
 
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use carecord_comm::vault::maintenance_server::Maintenance;
 use carecord_database::{Access, Database};
@@ -10,6 +10,7 @@ use carecord_proto::carecord::vault::{
     ContentFault, LossesResponse, SignedRequest, VerifyHeader, VerifyResponse,
 };
 use rocksdb::Options;
+use tokio::time::Instant;
 use tonic::{Request, Response, Status};
 
 use crate::caller::Verified;
@@ -19,7 +20,9 @@ use crate::limits::{
     VERIFIED_FAULTS_PER_ANSWER,
 };
 use crate::losses::Part;
+use crate::missing::Reason;
 use crate::requests::{id, unless_empty};
+use crate::scheduler::{Job, Next};
 use crate::service::Inner;
 use crate::{Error, VaultService, contents};
 
@@ -27,6 +30,51 @@ use crate::{Error, VaultService, contents};
 const LEDGER_CURSOR: &str = "ledger/";
 /// After this time a page ends early, so that it is answered before the client's timeout.
 const FETCHING_PER_ANSWER: Duration = Duration::from_secs(5);
+
+/// Reads all contents in turn and replaces damaged ones. Until damage is found, a record has one copy less than anybody knows.
+pub(crate) struct ReadBack {
+    vault: VaultService,
+    pause: Duration,
+    is_on_disk: bool,
+    /// The key of the last content that was read.
+    after: String,
+}
+
+impl ReadBack {
+    pub(crate) fn new(vault: VaultService, pause: Duration) -> Self {
+        let is_on_disk = !matches!(vault.0.contents.free_bytes(), Ok(None));
+        Self { vault, pause, is_on_disk, after: String::new() }
+    }
+
+    /// An object store guards its own data and charges for reads, so it gets one step for each pause.
+    pub(crate) fn interval(&self) -> Duration {
+        if self.is_on_disk { self.pause / READ_BACK_STEPS } else { self.pause }
+    }
+}
+
+impl Job for ReadBack {
+    async fn step(&mut self) -> Next {
+        let vault = &self.vault;
+        let page = vault.0.store.kept_in_turn(&self.after).unwrap_or_default();
+        let mut bytes = 0;
+        for kept in page.iter().take(READ_BACK_CONTENTS) {
+            if vault.0.is_content_erased(kept) {
+                vault.sweep_soon();
+            } else if !vault.0.is_damaged(&kept.cid) {
+                // A known damage has its own, slower repetition.
+                vault.check_content(kept, true).await;
+            }
+            self.after = kept.key();
+            bytes += kept.size;
+            if bytes >= READ_BACK_BYTES {
+                break;
+            }
+        }
+        // One large content uses up several steps.
+        let steps = u32::try_from(bytes / READ_BACK_BYTES).unwrap_or(u32::MAX);
+        Next::routine(self.interval() + self.pause / READ_BACK_STEPS * steps.saturating_sub(1))
+    }
+}
 
 #[tonic::async_trait]
 impl Maintenance for VaultService {
@@ -95,7 +143,8 @@ impl VaultService {
             answer.cursor = format!("{LEDGER_CURSOR}{record}");
             let name = channel.to_owned();
             for kept in self.blocking(move |it| it.unlisted_contents(&name, &record)).await? {
-                if self.fetch_content(&kept).await || self.0.is_erased(channel, &kept.record) {
+                let fetched = self.fetch(&kept, Reason::Named).await;
+                if fetched.is_ok() || self.0.is_erased(channel, &kept.record) {
                     continue;
                 }
                 answer.faults.push(ContentFault {
@@ -110,33 +159,6 @@ impl VaultService {
             }
         }
         Ok(answer)
-    }
-
-    /// Reads all contents in turn and replaces damaged ones, until the future is dropped. Until damage is found, a record has one
-    /// copy less than anybody knows. An object store guards its own data and charges for reads, so it gets one step for each pause.
-    pub(crate) async fn keep_reading_back(&self, pause: Duration) {
-        let is_on_disk = matches!(self.blocking(|it| it.contents.free_bytes()).await, Ok(Some(_)));
-        let mut after = String::new();
-        loop {
-            tokio::time::sleep(if is_on_disk { pause / READ_BACK_STEPS } else { pause }).await;
-            let (page, mut bytes) = (self.0.store.kept_in_turn(&after).unwrap_or_default(), 0);
-            for kept in page.iter().take(READ_BACK_CONTENTS) {
-                if self.0.is_content_erased(kept) {
-                    // A copy can arrive just after the sweep that followed its erasure.
-                    self.sweep_soon();
-                } else if !self.0.is_damaged(&kept.cid) {
-                    // A known damage has its own, slower repetition.
-                    self.check_content(kept, true).await;
-                }
-                (after, bytes) = (kept.key(), bytes + kept.size);
-                if bytes >= READ_BACK_BYTES {
-                    break;
-                }
-            }
-            // One large content uses up several steps.
-            let steps = u32::try_from(bytes / READ_BACK_BYTES).unwrap_or(u32::MAX);
-            tokio::time::sleep(pause / READ_BACK_STEPS * steps.saturating_sub(1)).await;
-        }
     }
 
     /// Reads a whole ciphertext, and returns what was wrong with it. An acknowledged loss is not a fault.
@@ -155,11 +177,11 @@ impl VaultService {
         let (cid, missing) = (kept.cid.to_string(), matches!(error, Error::NoContent));
         let mut fault = ContentFault { cid, missing, ..ContentFault::default() };
         if repairs {
-            match self.repair(kept).await {
+            match self.fetch(kept, Reason::Damaged).await {
                 Ok(()) => fault.repaired = true,
-                Err(unrepaired) => {
-                    fault.reason = unrepaired.reason;
-                    if unrepaired.is_lost {
+                Err(unsupplied) => {
+                    fault.reason = unsupplied.reason;
+                    if unsupplied.is_lost {
                         self.0.agenda.add_short(&kept.channel, &kept.record);
                     }
                 }

@@ -134,6 +134,7 @@ impl Store {
         at: Moment,
         batch: &mut WriteBatch,
     ) -> Result<HashMap<&'a Id, usize>, Error> {
+        self.assert_writing();
         let mut new = HashSet::new();
         let mut added = HashMap::<&Id, usize>::new();
         for (data_key, recipient, wrap) in wraps {

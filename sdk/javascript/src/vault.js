@@ -94,9 +94,10 @@ export class Vault {
    * Resolves when a write would survive the loss of any one vault. A vault of an older release cannot see to that.
    * @param {string[]} records at most 1,000 @param {string[]} absent the holders that did not confirm the write
    * @param {boolean} contents whether a second organisation must have the ciphertexts
+   * @param {string[]} [readers] the key ids of those whose shares the write has stored
    */
-  async protect(records, absent, contents) {
-    await this.#unlessTooOld({ 17: encode({ 1: records, 2: absent, 3: Number(contents) }) });
+  async protect(records, absent, contents, readers = []) {
+    await this.#unlessTooOld({ 17: encode({ 1: records, 2: absent, 3: Number(contents) }), 18: readers });
   }
 
   /** @param {Parameters<typeof encode>[0]} step */

@@ -15,11 +15,11 @@ use tonic::Status;
 
 use super::{Acknowledgements, Part};
 use crate::caller::Verified;
-use crate::copying::{moment, nonce, unless_silent};
+use crate::copying::{nonce, unless_silent};
 use crate::limits::{ACKNOWLEDGEMENT_BYTES_MAX, ANSWER_PATIENCE, RECORDS_PER_COMPARISON};
 use crate::recovery::reconcile::Purpose;
 use crate::requests::{id, unless_empty};
-use crate::service::{Inner, now};
+use crate::service::Inner;
 use crate::{Error, Neighbour, VaultService};
 
 impl VaultService {
@@ -154,7 +154,7 @@ impl VaultService {
         vault: &Neighbour,
         records: &[String],
     ) -> Result<Vec<Loss>, Status> {
-        let (timestamp, nanos) = moment();
+        let (timestamp, nanos) = self.0.store.moment();
         let signed = self.0.sign(&LossesHeader {
             channel_id: channel.to_owned(),
             identity: self.0.ledger.signer().serialized(),
@@ -192,7 +192,7 @@ impl Inner {
         }
         let named = Caller::from_creator(&caller.header.identity).map_err(|_| Error::Denied)?;
         let by = format!("{} ({})", caller.msp_id, named.subject);
-        let acknowledgement = Acknowledgement { by, at: now(), reason };
+        let acknowledgement = Acknowledgement { by, at: self.now(), reason };
         if !is_printable(&acknowledgement) {
             return Err(Error::Malformed("the reason must be one line of 1 to 500 bytes"));
         }

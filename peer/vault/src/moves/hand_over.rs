@@ -14,14 +14,14 @@ use super::RECORDS_PER_REQUEST;
 use crate::Error;
 use crate::caller::Verified;
 use crate::requests::id;
-use crate::service::{Inner, now};
+use crate::service::Inner;
 use crate::wraps::range;
 
 impl Inner {
     pub(super) fn hand_over(&self, signed: &SignedRequest) -> Result<HandOverResponse, Error> {
         let Verified::<HandOverHeader> { header, msp_id, is_peer, .. } = self.verify(signed)?;
         let (main, patient) = (header.channel_id.as_str(), id(header.patient_id)?);
-        let moving = vaults::move_to(&self.state(main), &patient, &header.destination, now());
+        let moving = vaults::move_to(&self.state(main), &patient, &header.destination, self.now());
         // Another channel's members must not be able to invent a move.
         let is_of_main = |it: &PatientMove| {
             carecord_health::home::parent(&it.source).unwrap_or(&it.source) == main

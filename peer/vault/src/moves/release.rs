@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 use std::sync::atomic::Ordering;
+use std::time::Duration;
 
 use carecord_comm::vault::moves_client::MovesClient;
 use carecord_health::homes::{Home, versions};
@@ -12,20 +13,81 @@ use carecord_health::moves::{PatientMove, vaults};
 use carecord_health::{access, home};
 use carecord_proto::carecord::vault::{ReceiveHeader, SignedRequest};
 use rocksdb::WriteBatch;
+use tokio::time::Instant;
 use tonic::Status;
 
-use super::unless_silent;
 use crate::copies::Kept;
-use crate::copying::{moment, nonce};
-use crate::service::{Inner, now};
+use crate::copying::{nonce, unless_silent};
+use crate::limits::{SWEEP_PAUSE, SWEEP_REST_MAX};
+use crate::scheduler::{Job, Next};
+use crate::service::Inner;
 use crate::wraps::Which;
 use crate::{Error, VaultService, stale};
+
+/// How soon the end of a move is noticed.
+const PAUSE: Duration = Duration::from_secs(2);
+
+/// Releases copies whenever a move has ended, and again until that succeeds. It also looks now and then while a move is open,
+/// because that can expire without a change on the ledger. It reads every row, so an idle vault never does it.
+pub(crate) struct Releases {
+    vault: VaultService,
+    /// For each channel, the value that changes when a move ends.
+    seen: BTreeMap<String, Vec<u8>>,
+    due: Instant,
+    retry: Duration,
+    has_failed: bool,
+}
+
+impl Releases {
+    pub(crate) const FIRST: Next = Next::routine(PAUSE);
+
+    pub(crate) fn new(vault: VaultService) -> Self {
+        Self { vault, seen: BTreeMap::new(), due: Instant::now(), retry: PAUSE, has_failed: false }
+    }
+
+    fn is_due(&mut self, channels: &[String]) -> bool {
+        let inner = &self.vault.0;
+        let mut latest = BTreeMap::new();
+        for channel in channels {
+            let value = inner.ledger.health_value(channel, &vaults::changes_key());
+            latest.extend(value.map(|value| (channel.clone(), value)));
+        }
+        if latest != self.seen {
+            self.seen = latest;
+            self.retry = PAUSE;
+            return true;
+        }
+        Instant::now() >= self.due
+            && (self.has_failed || inner.has_open_moves.swap(false, Ordering::Relaxed))
+    }
+}
+
+impl Job for Releases {
+    async fn step(&mut self) -> Next {
+        let begun = Instant::now();
+        let channels = self.vault.0.ledger.channels();
+        if self.is_due(&channels) {
+            self.due = begun + SWEEP_PAUSE;
+            self.has_failed = false;
+            for channel in &channels {
+                let Err(status) = self.vault.release_moved(channel).await else { continue };
+                let reason = status.message();
+                tracing::warn!(reason, "copies of a moved patient are kept for now");
+                self.has_failed = true;
+                self.due = begun + self.retry;
+                self.retry = (self.retry * 2).min(SWEEP_PAUSE);
+            }
+        }
+        let wait = PAUSE + begun.elapsed().min(SWEEP_REST_MAX);
+        if self.has_failed { Next::unfinished(wait) } else { Next::routine(wait) }
+    }
+}
 
 impl VaultService {
     /// Deletes the key shares and ciphertexts of patients who have left a channel, or whose move to it was given up.
     ///
     /// It keeps those that a vault of the patient's current home channel has not confirmed, and then fails.
-    pub async fn release_moved(&self, channel: &str) -> Result<(), Status> {
+    async fn release_moved(&self, channel: &str) -> Result<(), Status> {
         let (name, mut outcome) = (channel.to_owned(), Ok(()));
         for (patient, records) in self.blocking(move |inner| inner.left_behind(&name)).await? {
             let name = channel.to_owned();
@@ -38,11 +100,6 @@ impl VaultService {
             }
         }
         outcome
-    }
-
-    /// Whether a move to this vault may expire, which changes nothing on the ledger. [`Self::release_moved`] finds out anew.
-    pub fn take_open_moves(&self) -> bool {
-        self.0.has_open_moves.swap(false, Ordering::Relaxed)
     }
 
     async fn confirm_arrival(&self, main: &str, patient: &Id) -> Result<(), Status> {
@@ -100,7 +157,7 @@ impl Inner {
         let main = main_of(channel);
         let by = |time| vaults::has_left(&self.state(channel), &self.state(main), patient, time);
         // The ledger's time costs a block read, so it is asked only before a deletion.
-        by(now()) && by(self.confirmed_time(main, now()))
+        by(self.now()) && by(self.confirmed_time(main, self.now()))
     }
 
     /// The records of which this vault still has something, by patient.
@@ -158,7 +215,7 @@ impl Inner {
         main: &str,
         moved: &PatientMove,
     ) -> Result<SignedRequest, Error> {
-        let (timestamp, nanos) = moment();
+        let (timestamp, nanos) = self.store.moment();
         self.sign(&ReceiveHeader {
             channel_id: main.to_owned(),
             identity: self.ledger.signer().serialized(),

@@ -16,9 +16,9 @@ use rocksdb::WriteBatch;
 use tonic::{Code, Status};
 
 use super::Arrival;
-use crate::copying::{moment, nonce, unless_silent};
+use crate::copying::{nonce, unless_silent};
 use crate::recovery::shares::pairs;
-use crate::service::{Inner, now};
+use crate::service::Inner;
 use crate::wraps::{Mark, Named, Storing, range, wrap_key};
 use crate::{Error, VaultService};
 
@@ -166,7 +166,7 @@ impl Inner {
         })?;
         for (named, mark) in rows.into_values() {
             let is_stale = |to: Id| {
-                access::is_stale(&self.ranged(channel), record, (&to, &named.1), &own, now())
+                access::is_stale(&self.ranged(channel), record, (&to, &named.1), &own, self.now())
             };
             if Id::new(named.2.recipient_id.as_str()).is_none_or(is_stale) {
                 continue;
@@ -192,7 +192,7 @@ impl Inner {
         arrival: &Arrival,
         records: &[Id],
     ) -> Result<SignedRequest, Error> {
-        let (timestamp, nanos) = moment();
+        let (timestamp, nanos) = self.store.moment();
         self.sign(&HandOverHeader {
             channel_id: arrival.main.clone(),
             identity: self.ledger.signer().serialized(),

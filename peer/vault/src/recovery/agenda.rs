@@ -1,9 +1,10 @@
 //! Which records a vault has to compare. The agenda is not stored: the check of each channel at start-up rebuilds it.
 
-mod work;
+pub(crate) mod jobs;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::Bound;
+use std::sync::Arc;
 
 use carecord_health::ids::Id;
 use carecord_proto::carecord::vault::Shortage;
@@ -12,6 +13,7 @@ use tokio::time::Instant;
 
 use crate::VaultService;
 use crate::limits::{NEW_RECORD_GRACE, RECORDS_PER_COMPARISON, SHORT_RECORDS_MAX};
+use crate::scheduler::Alarm;
 
 /// After so many attempts in a row to which all its holders have answered, a short record counts as unrepairable.
 const FRUITLESS_MAX: u32 = 10;
@@ -28,7 +30,19 @@ pub(crate) enum Need {
 }
 
 #[derive(Default)]
-pub(crate) struct Agenda(Mutex<Entries>);
+pub(crate) struct Agenda {
+    entries: Mutex<Entries>,
+    pub(crate) alarms: Alarms,
+}
+
+/// One for each job that works through the agenda.
+#[derive(Default)]
+pub(crate) struct Alarms {
+    pub(crate) new_records: Arc<Alarm>,
+    pub(crate) short_records: Arc<Alarm>,
+    pub(crate) refreshes: Arc<Alarm>,
+    pub(crate) channels: Arc<Alarm>,
+}
 
 #[derive(Default)]
 struct Entries {
@@ -48,7 +62,7 @@ struct Entries {
 
 impl Agenda {
     pub(super) fn now(&self) -> u64 {
-        self.0.lock().clock
+        self.entries.lock().clock
     }
 
     pub(crate) fn add_short(&self, channel: &str, record: &Id) {
@@ -56,12 +70,18 @@ impl Agenda {
     }
 
     pub(crate) fn add(&self, need: Need, channel: &str, record: &Id) {
-        let (mut entries, place) = (self.0.lock(), (channel.to_owned(), record.clone()));
-        let (at, queue) = (entries.tick(), &mut entries.queues[need as usize]);
-        if queue.len() < SHORT_RECORDS_MAX || queue.contains_key(&place) {
-            queue.insert(place, at);
-        } else {
+        let place = (channel.to_owned(), record.clone());
+        let mut entries = self.entries.lock();
+        let at = entries.tick();
+        let queue = &mut entries.queues[need as usize];
+        if queue.len() >= SHORT_RECORDS_MAX && !queue.contains_key(&place) {
             entries.unchecked.insert(place.0, at);
+            return self.alarms.channels.raise();
+        }
+        queue.insert(place, at);
+        match need {
+            Need::Repair => self.alarms.short_records.raise(),
+            Need::Refresh => self.alarms.refreshes.raise(),
         }
     }
 
@@ -72,7 +92,7 @@ impl Agenda {
         records: impl Iterator<Item = &'a Id>,
         begun: u64,
     ) {
-        let queue = &mut self.0.lock().queues[need as usize];
+        let queue = &mut self.entries.lock().queues[need as usize];
         for place in records.map(|it| (channel.to_owned(), it.clone())) {
             if queue.get(&place).is_some_and(|added| *added <= begun) {
                 queue.remove(&place);
@@ -82,7 +102,7 @@ impl Agenda {
 
     /// The next records of a queue, which are all of one channel.
     fn page_after(&self, need: Need, after: Option<&Place>) -> Vec<Place> {
-        let entries = self.0.lock();
+        let entries = self.entries.lock();
         let rest = entries.queues[need as usize]
             .range((after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded));
         let mut page =
@@ -93,7 +113,7 @@ impl Agenda {
 
     /// `unsupplied` is `None` if the attempt shows nothing, for example because a holder did not answer.
     fn count_attempt(&self, page: Vec<Place>, unsupplied: Option<&BTreeSet<Id>>) {
-        let Entries { queues, fruitless, .. } = &mut *self.0.lock();
+        let Entries { queues, fruitless, .. } = &mut *self.entries.lock();
         for place in page {
             // An outage must not end the alert about an unrepairable record.
             if unsupplied.is_none() && fruitless.get(&place) >= Some(&FRUITLESS_MAX) {
@@ -114,16 +134,17 @@ impl Agenda {
 
     /// Has a short record tried again soon, and no longer counts it as unrepairable.
     pub(crate) fn forget_attempts(&self, channel: &str, record: &Id) {
-        self.0.lock().fruitless.remove(&(channel.to_owned(), record.clone()));
+        self.entries.lock().fruitless.remove(&(channel.to_owned(), record.clone()));
     }
 
     pub(crate) fn is_unrepairable(&self, channel: &str, record: &Id) -> bool {
-        self.0.lock().fruitless.get(&(channel.to_owned(), record.clone())) >= Some(&FRUITLESS_MAX)
+        self.entries.lock().fruitless.get(&(channel.to_owned(), record.clone()))
+            >= Some(&FRUITLESS_MAX)
     }
 
     /// The next page of a channel's unrepairable records.
     pub(crate) fn unrepairable_after(&self, channel: &str, after: Option<&Id>) -> BTreeSet<Id> {
-        let entries = self.0.lock();
+        let entries = self.entries.lock();
         let unrepairable = entries.fruitless.iter().filter(|((name, record), attempts)| {
             name == channel && Some(record) > after && **attempts >= FRUITLESS_MAX
         });
@@ -131,19 +152,19 @@ impl Agenda {
     }
 
     fn drop_unrepairable(&self, page: &mut Vec<Place>) {
-        let entries = self.0.lock();
+        let entries = self.entries.lock();
         page.retain(|it| entries.fruitless.get(it).is_none_or(|count| *count < FRUITLESS_MAX));
     }
 
     fn unrepairable(&self) -> usize {
-        let Entries { queues, fruitless, .. } = &mut *self.0.lock();
+        let Entries { queues, fruitless, .. } = &mut *self.entries.lock();
         fruitless.retain(|place, _| queues[Need::Repair as usize].contains_key(place));
         fruitless.values().filter(|it| **it >= FRUITLESS_MAX).count()
     }
 
     /// The counts of each channel that has short records.
     pub(crate) fn shortages(&self) -> BTreeMap<String, Shortage> {
-        let (entries, mut counts) = (self.0.lock(), BTreeMap::<String, Shortage>::new());
+        let (entries, mut counts) = (self.entries.lock(), BTreeMap::<String, Shortage>::new());
         for place in entries.queues[Need::Repair as usize].keys() {
             let count = counts.entry(place.0.clone()).or_default();
             count.short_records += 1;
@@ -155,14 +176,14 @@ impl Agenda {
 
     /// The channels that can be checked now, each with the time at which it was added.
     fn checkable(&self) -> BTreeMap<String, u64> {
-        let entries = self.0.lock();
+        let entries = self.entries.lock();
         let mut channels = entries.unchecked.clone();
         channels.retain(|channel, _| !entries.behind.contains(channel));
         channels
     }
 
     fn take_new(&self) -> Vec<Place> {
-        let mut entries = self.0.lock();
+        let mut entries = self.entries.lock();
         let due =
             entries.new.partition_point(|(committed, _)| committed.elapsed() >= NEW_RECORD_GRACE);
         entries.new.drain(..due).map(|(_, place)| place).collect()
@@ -179,22 +200,27 @@ impl Entries {
 impl VaultService {
     /// Has all records of a channel compared with the other holders: the vault may have missed any of them.
     pub fn check_channel(&self, channel: &str) {
-        let mut entries = self.0.agenda.0.lock();
+        let mut entries = self.0.agenda.entries.lock();
         let at = entries.tick();
         entries.unchecked.insert(channel.to_owned(), at);
+        self.0.agenda.alarms.channels.raise();
     }
 
     /// Names the channels that the peer has yet to join or to catch up with. Their checks wait, and they count as unchecked.
     pub fn defer_checks(&self, behind: BTreeSet<String>) {
-        self.0.agenda.0.lock().behind = behind;
+        let earlier = std::mem::replace(&mut self.0.agenda.entries.lock().behind, behind.clone());
+        if earlier != behind {
+            self.0.agenda.alarms.channels.raise();
+        }
         self.export_agenda();
     }
 
     /// Has the vault look for the key shares and the ciphertext of a version that was just committed.
     pub fn expect_record(&self, channel: &str, record: Id) {
-        let mut entries = self.0.agenda.0.lock();
+        let mut entries = self.0.agenda.entries.lock();
         if entries.new.len() < SHORT_RECORDS_MAX {
             entries.new.push_back((Instant::now(), (channel.to_owned(), record)));
+            self.0.agenda.alarms.new_records.raise();
         } else {
             drop(entries);
             self.check_channel(channel);
@@ -203,12 +229,12 @@ impl VaultService {
 
     /// How many records wait for a refresh of their key shares.
     pub fn refreshing_records(&self) -> usize {
-        self.0.agenda.0.lock().queues[Need::Refresh as usize].len()
+        self.0.agenda.entries.lock().queues[Need::Refresh as usize].len()
     }
 
     /// How many records wait for a key share or a ciphertext.
     pub fn short_records(&self) -> usize {
-        self.0.agenda.0.lock().queues[Need::Repair as usize].len()
+        self.0.agenda.entries.lock().queues[Need::Repair as usize].len()
     }
 
     /// How many of those stay short although all their holders answer.
@@ -218,7 +244,7 @@ impl VaultService {
 
     /// How many channels have yet to be compared. Until then, [`Self::short_records`] may be too low.
     pub fn unchecked_channels(&self) -> usize {
-        let Entries { unchecked, behind, .. } = &*self.0.agenda.0.lock();
+        let Entries { unchecked, behind, .. } = &*self.0.agenda.entries.lock();
         behind.len() + unchecked.keys().filter(|it| !behind.contains(*it)).count()
     }
 

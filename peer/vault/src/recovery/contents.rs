@@ -1,36 +1,20 @@
-//! Fetches the ciphertexts that this vault should have, and lacks or cannot read.
+//! Finds the ciphertexts of compared records that this vault lacks or cannot read, and reports what became of them.
 
 use std::collections::BTreeSet;
 
 use carecord_health::homes::versions;
 use carecord_health::ids::{ContentId, Id};
 use carecord_health::model::Version;
-use carecord_proto::carecord::vault::ReplicatedRow;
 use futures::StreamExt;
 use tonic::Status;
 
 use super::reconcile::Report;
 use crate::copies::Kept;
-use crate::copying::unless_silent;
 use crate::limits::COPYING_AT_A_TIME;
 use crate::losses::Part;
+use crate::missing::{Reason, Wanted};
 use crate::service::Inner;
 use crate::{Error, VaultService};
-
-/// A ciphertext that this vault should have, and cannot read.
-enum Unreadable {
-    Absent(Kept),
-    Damaged(Kept),
-}
-
-/// What the other vaults did about it.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Supply {
-    Fetched,
-    NotNow,
-    /// Every vault has answered that it has no intact copy.
-    Lost,
-}
 
 impl VaultService {
     pub(super) async fn recover_contents(
@@ -46,20 +30,22 @@ impl VaultService {
             self.blocking(move |inner| inner.unreadable_contents(&name, &records, &acknowledged));
         let holders_answer = report.outage.is_none();
         let mut fetching = futures::stream::iter(unreadable.await?)
-            .map(|wanted| async move { (self.supply(&wanted, holders_answer).await, wanted) })
+            .map(|Wanted { kept, reason }| async move {
+                (self.fetch(&kept, reason.clone()).await, kept, reason)
+            })
             .buffer_unordered(COPYING_AT_A_TIME);
         let mut unsupplied = Vec::new();
-        while let Some((supply, wanted)) = fetching.next().await {
-            if supply == Supply::Fetched {
+        while let Some((fetched, kept, reason)) = fetching.next().await {
+            let Err(failure) = fetched else {
                 report.has_progressed = true;
                 continue;
-            }
+            };
+            let is_lost = failure.is_lost && holders_answer;
             // Damage that may be repairable has its own metric, and its own repetition.
-            let is_short = supply == Supply::Lost || matches!(wanted, Unreadable::Absent(_));
-            let (Unreadable::Absent(kept) | Unreadable::Damaged(kept)) = wanted;
+            let is_short = is_lost || reason != Reason::Damaged;
             let part = Part::content(&kept);
             let is_acknowledged = report.acknowledged.contains_key(&part);
-            if is_acknowledged || supply == Supply::Lost {
+            if is_acknowledged || is_lost {
                 report.lost.insert(part);
             }
             if is_short && !is_acknowledged {
@@ -76,47 +62,6 @@ impl VaultService {
         Ok(())
     }
 
-    async fn supply(&self, wanted: &Unreadable, holders_answer: bool) -> Supply {
-        let (Unreadable::Absent(kept) | Unreadable::Damaged(kept)) = wanted;
-        let is_absent = matches!(wanted, Unreadable::Absent(_));
-        if is_absent && self.fetch_content(kept).await {
-            return Supply::Fetched;
-        }
-        if !holders_answer {
-            return Supply::NotNow;
-        }
-        // A repair asks every vault of the channel, also those that need not have a copy.
-        match self.repair(kept).await {
-            Ok(()) if !is_absent => {
-                self.0.note_damage(&kept.cid, false);
-                Supply::Fetched
-            }
-            Err(unrepaired) if unrepaired.is_lost => Supply::Lost,
-            _ => Supply::NotNow,
-        }
-    }
-
-    /// Asks the other vaults in the order in which they keep the ciphertext. Returns whether this vault has it now.
-    pub(crate) async fn fetch_content(&self, kept: &Kept) -> bool {
-        let mut sources = self.0.places(kept).map(|it| it.others).unwrap_or_default();
-        sources.append(&mut self.0.replicas_on(&kept.channel));
-        for source in &sources {
-            let row =
-                ReplicatedRow { key: kept.key(), value: kept.size.to_be_bytes().to_vec().into() };
-            if let Err(status) = unless_silent(source, self.merge_contents(source, vec![row])).await
-            {
-                tracing::debug!(
-                    at = source.address,
-                    reason = status.message(),
-                    "no ciphertext fetched"
-                );
-            } else if self.has_content(kept).await {
-                return true;
-            }
-        }
-        false
-    }
-
     pub(crate) async fn has_content(&self, kept: &Kept) -> bool {
         let kept = kept.clone();
         self.blocking(move |inner| inner.has_content(&kept)).await.unwrap_or(false)
@@ -130,7 +75,7 @@ impl Inner {
         channel: &str,
         records: &[Id],
         acknowledged: &BTreeSet<ContentId>,
-    ) -> Result<Vec<Unreadable>, Error> {
+    ) -> Result<Vec<Wanted>, Error> {
         let mut absent = Vec::new();
         for record in records {
             absent.extend(self.absent_contents(channel, record)?);
@@ -144,11 +89,11 @@ impl Inner {
                     && self.still_keeps(&kept)
                     && self.contents.verify(cid.as_str()).is_err()
                 {
-                    unreadable.push(Unreadable::Damaged(kept));
+                    unreadable.push(Wanted { kept, reason: Reason::Damaged });
                 }
             }
         }
-        unreadable.extend(absent.into_iter().map(Unreadable::Absent));
+        unreadable.extend(absent.into_iter().map(|kept| Wanted { kept, reason: Reason::Named }));
         Ok(unreadable)
     }
 

@@ -20,7 +20,7 @@ use crate::Error;
 use crate::limits::DELETION_GRACE_SECONDS;
 use crate::losses::Part;
 use crate::once::Moment;
-use crate::service::{Inner, now};
+use crate::service::Inner;
 use crate::wraps::{Mark, Named, Storing};
 
 /// What each holder that was asked about a record said. `None` if it did not answer.
@@ -91,7 +91,7 @@ impl Inner {
     ) -> Result<(), Error> {
         let (record, settled) = (
             &changes.holding.record.id,
-            Moment { seconds: now() - DELETION_GRACE_SECONDS, nanos: 0 },
+            Moment { seconds: self.now() - DELETION_GRACE_SECONDS, nanos: 0 },
         );
         for (named, mark) in changes.recovered {
             // A recent deletion may still be on its way to the others, but it does not concern a share that was written after it.
@@ -160,18 +160,22 @@ impl<'a> Merge<'a> {
                 None => self.advanced(&row, is_compared, report),
             };
             is_unsupplied |= offers.is_some() && next.is_none();
-            if let Some(next) = next.filter(|_| !matches!(purpose, Purpose::Protect(_))) {
+            if let Some(next) = next.filter(|_| !matches!(purpose, Purpose::Protect { .. })) {
                 is_short |= row.spare.is_some();
                 changes.replaced.push((row, next));
                 continue;
             }
             let new = self.new_spare(&row, purpose);
             let (is_renewed, spare) = (new.is_some(), new.or_else(|| self.kept_spare(&row)));
+            if spare.is_none() && purpose.confirms(&row) && self.is_only_here(&row) {
+                report.outage = Some("another holder has lost its share of this write".to_owned());
+            }
             is_short |= match self.holding.partner() {
+                // Only the partner's answer can show that a reader's row is a leftover.
                 Some(partner) => {
                     !is_renewed
                         && row.lacks_spare_for(partner)
-                        && row.is_patients
+                        && (row.is_patients || is_unanswered)
                         && self.answers.contains_key(partner)
                 }
                 // A spare share is kept for a removed holder, which may be admitted again.
@@ -260,6 +264,13 @@ impl<'a> Merge<'a> {
         matches!(offers, [(_, only)] if !only.is_patients)
             && !self.awaits_third_holder(offers)
             && self.answered().count() == self.answers.len()
+    }
+
+    /// Whether a holder has answered, and none has the row in any generation, although its reader needs it.
+    fn is_only_here(&self, row: &Row) -> bool {
+        self.answered().next().is_some()
+            && self.answered().all(|(_, answer)| generation_in(answer, row.tag).is_none())
+            && self.vault.is_live(row.stored())
     }
 
     /// Whether no holder that answered has a share that fits this one.

@@ -17,7 +17,7 @@ use zeroize::Zeroizing;
 use super::shares::is_card;
 use crate::caller::Verified;
 use crate::limits::BATCH_KEYS;
-use crate::service::{Inner, now};
+use crate::service::Inner;
 use crate::wraps::Mark;
 use crate::{Error, stale};
 
@@ -74,7 +74,13 @@ impl Inner {
                 (stale::parse(key)?, self.organisation().ok()?);
             let reader = Id::new(Wrap::decode(value).ok()?.recipient_id)?;
             self.bound(channel, &record, &data_key)?;
-            Some(!access::is_stale(&self.ranged(channel), &record, (&reader, &kid), &own, now()))
+            Some(!access::is_stale(
+                &self.ranged(channel),
+                &record,
+                (&reader, &kid),
+                &own,
+                self.now(),
+            ))
         };
         is_live().unwrap_or(false)
     }

@@ -10,10 +10,10 @@ use futures::future::join_all;
 use tonic::{Code, Status};
 
 use super::agenda::Need;
-use super::holding::Holding;
+use super::holding::{Holding, Row};
 use super::merge::Answers;
 use super::pending::needs_same_height;
-use crate::copying::{moment, nonce, unless_silent};
+use crate::copying::{nonce, unless_silent};
 use crate::limits::{ANSWER_PATIENCE, RECORDS_PER_COMPARISON, ROWS_PER_COMPARISON};
 use crate::losses::{Acknowledgements, Part};
 use crate::service::Inner;
@@ -26,8 +26,13 @@ pub(crate) enum Purpose {
     Check,
     /// The records were short. Only a holder whose spare shares wait here is told, or two vaults would keep telling each other.
     Retry,
-    /// A client's write did not reach these holders. They are not asked, and this vault collects their spare shares.
-    Protect(Vec<MspId>),
+    /// A client's write is to be confirmed.
+    Protect {
+        /// The holders that it did not reach. They are not asked, and this vault collects their spare shares.
+        absent: Vec<MspId>,
+        /// The key ids of the readers whose shares it has stored at the others.
+        readers: BTreeSet<String>,
+    },
 }
 
 /// What the comparison of a page found and did.
@@ -53,7 +58,7 @@ pub(crate) struct Report {
     pub(super) unanswered: usize,
     /// Why a holder did not answer.
     pub(super) failure: Option<String>,
-    /// The same, unless that holder only runs an older release.
+    /// Why a write cannot be confirmed: a holder has lost its share, or did not answer although its release can.
     pub(crate) outage: Option<String>,
 }
 
@@ -108,12 +113,16 @@ impl VaultService {
                     .map(|()| report)
             })
             .await?;
-        if !matches!(purpose, Purpose::Protect(_)) {
+        if !matches!(purpose, Purpose::Protect { .. }) {
             self.recover_contents(channel, &records, &mut report).await?;
             self.settle_losses(channel, &report).await?;
         }
+        debug_assert!(
+            report.unsupplied.is_subset(&report.short),
+            "an unsupplied record is retried"
+        );
         for (need, left) in [(Need::Repair, &report.short), (Need::Refresh, &report.refreshing)] {
-            if !matches!(purpose, Purpose::Protect(_)) {
+            if !matches!(purpose, Purpose::Protect { .. }) {
                 let done = records.iter().filter(|it| !left.contains(it));
                 self.0.agenda.remove(need, channel, done, begun);
             }
@@ -154,7 +163,8 @@ impl VaultService {
         (answers, report)
     }
 
-    /// The answer of the first of an organisation's vaults that gives one.
+    /// The answer of the first of an organisation's vaults that gives one. A replica that is catching up may lack the rows of
+    /// which spare shares are wanted, so the next is asked too.
     pub(super) async fn ask_holder(
         &self,
         channel: &str,
@@ -163,9 +173,12 @@ impl VaultService {
     ) -> Result<Vec<RecordDifference>, Status> {
         let mut answer = Err(Status::unavailable("no answer"));
         for vault in self.0.vaults_of(channel, holder) {
-            answer = self.ask_vault(channel, &vault, records).await;
-            if answer.is_ok() {
-                break;
+            match self.ask_vault(channel, &vault, records).await {
+                Ok(differences) if !lacks_unprotected(records, &differences) => {
+                    return Ok(differences);
+                }
+                other if answer.is_err() => answer = other,
+                _ => {}
             }
         }
         answer
@@ -198,6 +211,13 @@ impl VaultService {
     }
 }
 
+fn lacks_unprotected(records: &[ComparedRecord], differences: &[RecordDifference]) -> bool {
+    records.iter().zip(differences).any(|(asked, answer)| {
+        let unprotected = BTreeSet::from_iter(&asked.unprotected);
+        answer.lacking.iter().any(|row| unprotected.contains(row))
+    })
+}
+
 impl Report {
     /// Whether nothing was done, and the page waits for another holder.
     pub(super) fn is_stalled(&self) -> bool {
@@ -211,8 +231,14 @@ impl Purpose {
         holding.partner().or_else(|| holding.others.iter().find(|it| self.is_absent(it)))
     }
 
+    /// Whether the client has just stored this row.
+    pub(super) fn confirms(&self, row: &Row) -> bool {
+        let reader = row.key.rsplit('/').next().unwrap_or_default();
+        row.is_current && matches!(self, Self::Protect { readers, .. } if readers.contains(reader))
+    }
+
     fn is_absent(&self, holder: &MspId) -> bool {
-        matches!(self, Self::Protect(absent) if absent.contains(holder))
+        matches!(self, Self::Protect { absent, .. } if absent.contains(holder))
     }
 }
 
@@ -273,7 +299,7 @@ impl Inner {
         to: &Neighbour,
         records: &[ComparedRecord],
     ) -> Result<CompareHeader, Error> {
-        let ((timestamp, nanos), mut rows) = (moment(), 0);
+        let ((timestamp, nanos), mut rows) = (self.store.moment(), 0);
         let fitting = records.iter().take_while(|it| {
             let has_room = rows < ROWS_PER_COMPARISON;
             rows += it.rows.len();

@@ -40,6 +40,7 @@ impl Store {
         spare: Option<SpareShare>,
         batch: &mut WriteBatch,
     ) -> Result<(), Error> {
+        self.assert_writing();
         let is_same = |stored: &Vec<u8>| Wrap::decode(stored.as_slice()) == Wrap::decode(read);
         if let Some(stored) = self.db.get(key)?.filter(is_same) {
             batch.put(key, with_spare(&stored, spare));

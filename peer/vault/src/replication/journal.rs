@@ -2,20 +2,22 @@
 
 use std::collections::VecDeque;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Weak};
 
+use parking_lot::Mutex;
 use rocksdb::{WriteBatch, WriteBatchIterator};
-use tokio::sync::watch;
 
 use super::rows::{Lane, Table};
 use crate::Error;
 use crate::copying::random;
 use crate::limits::{BATCH_KEYS, JOURNAL_KEYS};
+use crate::scheduler::Alarm;
 
 pub(crate) struct Journal {
     /// Tells this process from earlier ones, whose data may have been lost or restored since.
     pub(super) instance: u64,
     is_enabled: AtomicBool,
-    entries: watch::Sender<Entries>,
+    entries: Mutex<Entries>,
 }
 
 #[derive(Default)]
@@ -23,6 +25,8 @@ struct Entries {
     /// The position of the oldest key.
     start: usize,
     keys: VecDeque<String>,
+    /// The alarms of the jobs that send the keys.
+    followers: Vec<Weak<Alarm>>,
 }
 
 /// The next keys for one sender.
@@ -40,8 +44,11 @@ pub(crate) struct Written(Vec<String>);
 
 impl Journal {
     pub(crate) fn new() -> Result<Self, Error> {
-        let (is_enabled, entries) = Default::default();
-        Ok(Self { instance: random()?, is_enabled, entries })
+        Ok(Self {
+            instance: random()?,
+            is_enabled: AtomicBool::new(false),
+            entries: Mutex::default(),
+        })
     }
 
     pub(super) fn enable(&self) {
@@ -66,25 +73,30 @@ impl Journal {
         if keys.is_empty() {
             return;
         }
-        self.entries.send_modify(|entries| {
-            entries.keys.extend(keys);
-            let excess = entries.keys.len().saturating_sub(JOURNAL_KEYS);
-            entries.keys.drain(..excess);
-            entries.start += excess;
-        });
+        let mut entries = self.entries.lock();
+        entries.keys.extend(keys);
+        let excess = entries.keys.len().saturating_sub(JOURNAL_KEYS);
+        entries.keys.drain(..excess);
+        entries.start += excess;
+        entries.followers.iter().filter_map(Weak::upgrade).for_each(|alarm| alarm.raise());
     }
 
     pub(super) fn end(&self) -> usize {
-        self.entries.borrow().end()
+        self.entries.lock().end()
     }
 
-    /// Waits until there is a key at `position`.
-    pub(super) async fn wait_for(&self, position: usize) {
-        let _ = self.entries.subscribe().wait_for(|it| it.end() > position).await;
+    /// An alarm that each new key raises.
+    pub(super) fn subscribe(&self) -> Arc<Alarm> {
+        let alarm = Arc::default();
+        let followers = &mut self.entries.lock().followers;
+        followers.retain(|follower| follower.strong_count() > 0);
+        followers.push(Arc::downgrade(&alarm));
+        alarm
     }
 
     pub(super) fn page(&self, position: usize, channel: &str, lane: Lane) -> Page {
-        let entries = self.entries.borrow();
+        let entries = self.entries.lock();
+        debug_assert!(position <= entries.end(), "no sender is ahead of the journal");
         let (end, has_gap) = (position.max(entries.start), position < entries.start);
         let mut page = Page { keys: Vec::new(), end, has_gap };
         for key in entries.keys.range(end - entries.start..).take(BATCH_KEYS) {

@@ -4,22 +4,27 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use tokio::sync::watch;
+use tokio::sync::Notify;
 use tokio::time::timeout;
 
 use super::rows::Lane;
 use crate::VaultService;
 use crate::limits::{REPLICA_CONTENTS_WAIT, REPLICA_KEYS_WAIT};
+use crate::scheduler::Alarm;
 
 /// All links of a vault, by channel and address.
 #[derive(Default)]
 pub(crate) struct Links(pub(super) Mutex<BTreeMap<(String, String), Arc<Link>>>);
 
 /// One channel's replication to one replica.
+#[derive(Default)]
 pub(super) struct Link {
     pub(super) channel: String,
     pub(super) address: String,
-    pub(super) state: watch::Sender<State>,
+    pub(super) state: Mutex<State>,
+    /// Notified when `State::confirmed` changes.
+    confirmations: Notify,
+    pub(super) scan_alarm: Arc<Alarm>,
 }
 
 #[derive(Default)]
@@ -45,25 +50,45 @@ impl Links {
 }
 
 impl Link {
+    pub(super) fn new(channel: String, address: String) -> Self {
+        Self { channel, address, ..Self::default() }
+    }
+
     pub(super) fn confirm(&self, lane: Lane, position: Option<usize>) {
-        self.state.send_modify(|state| state.confirmed[lane as usize] = position);
+        let earlier = std::mem::replace(&mut self.state.lock().confirmed[lane as usize], position);
+        debug_assert!(position.is_none() || earlier <= position, "a confirmation never goes back");
+        self.confirmations.notify_waiters();
     }
 
     /// Writes no longer wait for the replica, until it confirms again.
     pub(super) fn release_writes(&self) {
-        self.state.send_modify(|state| state.confirmed = [None; 2]);
+        self.state.lock().confirmed = [None; 2];
+        self.confirmations.notify_waiters();
+    }
+
+    /// Has all rows offered to the replica, by a scan that begins after this call.
+    pub(super) fn request_scan(&self) {
+        self.state.lock().scans_due += 1;
+        self.scan_alarm.raise();
     }
 
     fn is_in_sync(&self) -> bool {
-        let state = self.state.borrow();
+        let state = self.state.lock();
         state.confirmed.iter().all(Option::is_some) && state.scans_done == state.scans_due
     }
 
     async fn wait_for(&self, lane: Lane, position: usize) {
         let limit = if lane == Lane::Keys { REPLICA_KEYS_WAIT } else { REPLICA_CONTENTS_WAIT };
-        let is_over = |it: &State| it.confirmed[lane as usize].is_none_or(|at| at >= position);
-        let is_late = timeout(limit, self.state.subscribe().wait_for(is_over)).await.is_err();
-        if is_late {
+        let confirmed = async {
+            loop {
+                let changed = self.confirmations.notified();
+                if self.state.lock().confirmed[lane as usize].is_none_or(|at| at >= position) {
+                    return;
+                }
+                changed.await;
+            }
+        };
+        if timeout(limit, confirmed).await.is_err() {
             self.confirm(lane, None);
         }
     }

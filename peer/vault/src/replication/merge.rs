@@ -1,26 +1,30 @@
-//! Merging a replica's key shares and deletions.
+//! Merging a replica's key shares, deletions and ciphertexts.
 
 use std::time::Duration;
 
 use carecord_health::access;
 use carecord_health::ids::{Id, Kid};
 use carecord_proto::carecord::vault::{MergeHeader, ReplicatedRow, SignedRequest, Wrap};
+use futures::TryStreamExt;
 use prost::Message;
 use rocksdb::WriteBatch;
 use tonic::Status;
 
 use super::rows::{Lane, Table};
-use super::versions::{now_micros, version_of};
+use super::versions::version_of;
 use crate::caller::Verified;
-use crate::limits::{BATCH_KEYS, REPLICA_KEYS_WAIT};
+use crate::claims::Claim;
+use crate::copies::Kept;
+use crate::limits::{BATCH_KEYS, COPYING_AT_A_TIME, REPLICA_KEYS_WAIT};
+use crate::missing::{Reason, Wanted};
 use crate::once::{Moment, horizon};
-use crate::recovery::spares::spare_of;
+use crate::recovery::spares::{spare_of, with_spare};
 use crate::requests::{id, kid};
-use crate::service::{Inner, now};
+use crate::service::Inner;
 use crate::wraps::{ALL, Mark, Which};
 use crate::{Error, Neighbour, VaultService, stale};
 
-pub(super) const BAD_ROW: Error = Error::Malformed("a replicated row");
+const BAD_ROW: Error = Error::Malformed("a replicated row");
 const HEIGHT_POLL: Duration = Duration::from_millis(2);
 /// For so long a new share may be ahead of the block with its grant.
 const AHEAD_MICROS: u64 = 60_000_000;
@@ -41,7 +45,24 @@ impl VaultService {
         if !keys.is_empty() {
             self.blocking(move |inner| inner.merge_keys(&channel_id, &keys)).await?;
         }
-        self.merge_contents(&sender, contents).await
+        futures::stream::iter(contents.into_iter().map(Ok))
+            .try_for_each_concurrent(COPYING_AT_A_TIME, |row| self.merge_content(&sender, row))
+            .await
+    }
+
+    async fn merge_content(&self, sender: &Neighbour, row: ReplicatedRow) -> Result<(), Status> {
+        let Some(wanted) = self.blocking(move |inner| inner.wanted(&row)).await? else {
+            return Ok(());
+        };
+        let cid = wanted.kept.cid.clone();
+        match self.fetch_from(std::slice::from_ref(sender), wanted).await {
+            // One damaged file must not hold up all later ones. The next scan offers it again.
+            Err(unsupplied) if unsupplied.is_lost => {
+                tracing::warn!(%cid, "the replica has no intact copy to send");
+                Ok(())
+            }
+            fetched => fetched.map_err(|unsupplied| Status::unavailable(unsupplied.reason)),
+        }
     }
 
     /// On an older ledger than the sender's, the sweep would take the shares of a renewed grant for those of a revoked one.
@@ -68,6 +89,23 @@ impl Inner {
         }
         self.store.note_replica(&sender)?;
         Ok((header, sender))
+    }
+
+    /// The ciphertext that a replica's row names, if this vault lacks its row or its bytes.
+    fn wanted(&self, row: &ReplicatedRow) -> Result<Option<Wanted>, Error> {
+        let ReplicatedRow { key, value } = row;
+        let claim = Claim::parse(key, value);
+        let kept = claim.as_ref().map(Kept::of).or_else(|| Kept::parse(key, value));
+        let kept = kept.ok_or(BAD_ROW)?;
+        let has_row = self.store.has(key)? || self.store.has(&kept.key())?;
+        if has_row && self.contents.has(kept.cid.as_str())? {
+            return Ok(None);
+        }
+        let is_expired = |claim: &Claim| self.is_past(&claim.channel, claim.at, self.now());
+        let is_gone = self.is_content_erased(&kept)
+            || self.places(&kept).is_some_and(|places| !places.is_here && !places.is_home)
+            || claim.as_ref().is_some_and(is_expired);
+        Ok((!is_gone).then_some(Wanted { kept, reason: Reason::Replicated(claim) }))
     }
 
     fn merge_keys(&self, channel: &str, rows: &[(Table, ReplicatedRow)]) -> Result<(), Error> {
@@ -118,7 +156,7 @@ impl Inner {
         row: &ReplicatedRow,
         batch: &mut WriteBatch,
     ) -> Result<(), Error> {
-        let theirs = Moment::from_bytes(&row.value).filter(|it| it.seconds >= horizon(now()));
+        let theirs = Moment::from_bytes(&row.value).filter(|it| it.seconds >= horizon(self.now()));
         if theirs > self.store.db.get(&row.key)?.and_then(|own| Moment::from_bytes(&own)) {
             batch.put(&row.key, &row.value);
         }
@@ -127,15 +165,19 @@ impl Inner {
 
     fn merge_wrap(&self, row: &ReplicatedRow, batch: &mut WriteBatch) -> Result<(), Error> {
         let (channel, record, data_key, recipient) = stale::parse(&row.key).ok_or(BAD_ROW)?;
-        if self.store.db.get(&row.key)?.is_some_and(|own| rank(&own) >= rank(&row.value)) {
+        let own = self.store.db.get(&row.key)?;
+        if own.as_ref().is_some_and(|own| rank(own) >= rank(&row.value)) {
             return Ok(());
         }
         let deleted = self.store.deleted_at((channel, &record), &data_key, &recipient)?;
         if deleted < Some(version_of(&row.value))
             && !self.is_obsolete((channel, &record), &recipient, &row.value)?
         {
-            batch.put(&row.key, &row.value);
-            if spare_of(&row.value).is_some() {
+            // A replica that has recovered the same share from another organisation has no spare share with it yet.
+            let same = own.filter(|own| Wrap::decode(own.as_slice()) == Wrap::decode(&*row.value));
+            let spare = spare_of(&row.value).or_else(|| spare_of(&same?));
+            batch.put(&row.key, with_spare(&row.value, spare.clone()));
+            if spare.is_some() {
                 self.agenda.add_short(channel, &record);
             }
         }
@@ -149,12 +191,13 @@ impl Inner {
         recipient: &Kid,
         value: &[u8],
     ) -> Result<bool, Error> {
-        if now_micros().saturating_sub(version_of(value)) < AHEAD_MICROS {
+        if self.store.now_micros().saturating_sub(version_of(value)) < AHEAD_MICROS {
             return Ok(self.is_erased(channel, record));
         }
         let (state, own) = (self.ranged(channel), self.organisation()?);
         let reader = Wrap::decode(value).ok().and_then(|wrap| Id::new(wrap.recipient_id));
-        Ok(reader.is_none_or(|it| access::is_stale(&state, record, (&it, recipient), &own, now())))
+        Ok(reader
+            .is_none_or(|it| access::is_stale(&state, record, (&it, recipient), &own, self.now())))
     }
 }
 

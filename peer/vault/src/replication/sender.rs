@@ -8,137 +8,185 @@ use std::sync::Arc;
 use carecord_comm::Presence;
 use carecord_comm::vault::replication_client::ReplicationClient;
 use carecord_proto::carecord::vault::{MergeHeader, ReplicatedRow, SignedRequest};
-use tokio::task::JoinSet;
-use tokio::time::{Instant, sleep, timeout, timeout_at};
+use tokio::time::Instant;
 use tonic::{Code, Status};
 
-use super::link::{Link, State};
+use super::link::Link;
 use super::rows::{Lane, Table};
-use crate::copying::{moment, nonce};
+use crate::copying::nonce;
 use crate::limits::{BATCH_KEYS, REPLICA_HEARTBEAT, REPLICA_RESCAN, RETRY_PAUSE};
+use crate::scheduler::{Job, Next, Scheduled, Scheduler};
 use crate::service::Inner;
 use crate::{Error, Neighbour, Store, VaultService};
 
-/// Drives one link. The link is listed for as long as this lives.
+/// Keeps three jobs running for each channel and each other vault of the organisation: one for each lane, and one for scans.
+pub(crate) struct Replicas {
+    vault: VaultService,
+    scheduler: Scheduler,
+    /// By channel and address.
+    jobs: BTreeMap<(String, String), [Scheduled; 3]>,
+}
+
+/// Sends rows over one link. The link is listed for as long as this lives.
 struct Sender {
     vault: VaultService,
     link: Arc<Link>,
 }
 
-impl VaultService {
-    /// Replicates to the organisation's other vaults until the future is dropped. `channels` returns those that the peer has joined.
-    pub async fn keep_replicas(&self, channels: impl Fn() -> Vec<String>) {
-        // Dropping a set ends its task.
-        let mut tasks = BTreeMap::<(String, String), JoinSet<()>>::new();
-        loop {
-            let mut wanted = Vec::new();
-            for channel in channels() {
-                let replicas = self.0.replicas_on(&channel).into_iter();
-                wanted.extend(replicas.map(|it| (channel.clone(), it.address)));
-            }
-            tasks.retain(|key, _| wanted.contains(key));
-            for key in wanted {
-                let task = tasks.entry(key.clone()).or_default();
-                if task.is_empty() {
-                    task.spawn(Sender::new(self.clone(), key).run());
+/// Sends one lane of the journal, and heartbeats while it is idle.
+struct Follower {
+    sender: Arc<Sender>,
+    lane: Lane,
+    position: usize,
+    heartbeat: Instant,
+}
+
+/// Offers all rows, a page at a time.
+struct Scanner {
+    sender: Arc<Sender>,
+    scan: Option<Scan>,
+}
+
+struct Scan {
+    /// The reasons for a scan that there were when this one began.
+    covers: u64,
+    /// The index in [`Table::ALL`].
+    table: usize,
+    /// The last key of that table that the replica has merged.
+    after: Option<String>,
+}
+
+impl Replicas {
+    pub(crate) fn new(vault: VaultService, scheduler: Scheduler) -> Self {
+        Self { vault, scheduler, jobs: BTreeMap::new() }
+    }
+
+    fn start_link(&self, (channel, address): (String, String)) -> [Scheduled; 3] {
+        let link = Arc::new(Link::new(channel.clone(), address.clone()));
+        self.vault.0.links.0.lock().insert((channel, address), Arc::clone(&link));
+        let sender = Arc::new(Sender { vault: self.vault.clone(), link });
+        let follow = |lane| {
+            let sender = Arc::clone(&sender);
+            let job = Follower { sender, lane, position: 0, heartbeat: Instant::now() };
+            self.scheduler.add_with_alarm(job, Next::NOW, &self.vault.0.store.journal.subscribe())
+        };
+        let scanner = Scanner { sender: Arc::clone(&sender), scan: None };
+        let first_scan = Next::routine(REPLICA_RESCAN);
+        [
+            follow(Lane::Keys),
+            follow(Lane::Contents),
+            self.scheduler.add_with_alarm(scanner, first_scan, &sender.link.scan_alarm),
+        ]
+    }
+}
+
+impl Job for Replicas {
+    async fn step(&mut self) -> Next {
+        let mut earlier = std::mem::take(&mut self.jobs);
+        for channel in self.vault.0.ledger.channels() {
+            for replica in self.vault.0.replicas_on(&channel) {
+                let key = (channel.clone(), replica.address);
+                if !self.jobs.contains_key(&key) {
+                    let jobs = earlier.remove(&key).unwrap_or_else(|| self.start_link(key.clone()));
+                    self.jobs.insert(key, jobs);
                 }
             }
-            sleep(RETRY_PAUSE).await;
         }
+        Next::routine(RETRY_PAUSE)
+    }
+}
+
+impl Job for Follower {
+    async fn step(&mut self) -> Next {
+        let Sender { vault, link } = &*self.sender;
+        let journal = &vault.0.store.journal;
+        let page = journal.page(self.position, &link.channel, self.lane);
+        let is_behind = link.state.lock().confirmed[self.lane as usize].is_none();
+        if is_behind || !page.keys.is_empty() || Instant::now() >= self.heartbeat {
+            if !self.sender.deliver(page.keys).await {
+                return Next::NOW.after_rest(RETRY_PAUSE);
+            }
+            self.heartbeat = Instant::now() + REPLICA_HEARTBEAT;
+        }
+        if page.has_gap {
+            link.request_scan();
+        }
+        self.position = page.end;
+        let left = journal.end() - self.position;
+        if !is_behind || left < BATCH_KEYS {
+            link.confirm(self.lane, Some(self.position));
+        }
+        if left > 0 { Next::NOW } else { Next::routine(self.heartbeat - Instant::now()) }
+    }
+}
+
+impl Job for Scanner {
+    async fn step(&mut self) -> Next {
+        let Sender { vault, link } = &*self.sender;
+        let covers = link.state.lock().scans_due;
+        let scan = self.scan.get_or_insert(Scan { covers, table: 0, after: None });
+        let Some(&table) = Table::ALL.get(scan.table) else {
+            let mut state = link.state.lock();
+            debug_assert!(
+                state.scans_done <= scan.covers,
+                "scans end in the order of their reasons"
+            );
+            state.scans_done = scan.covers;
+            self.scan = None;
+            let is_due_again = state.scans_due > state.scans_done;
+            return if is_due_again { Next::NOW } else { Next::routine(REPLICA_RESCAN) };
+        };
+        let channel = link.channel.clone();
+        let after = scan.after.clone().unwrap_or_else(|| table.range(&channel));
+        let read = vault.blocking(move |inner| inner.store.keys_after(table, &channel, &after));
+        let keys = match read.await {
+            Ok(keys) => keys,
+            Err(status) => {
+                tracing::error!(reason = status.message(), "the scan for a replica failed");
+                return Next::NOW.after_rest(REPLICA_HEARTBEAT);
+            }
+        };
+        let last = keys.last().cloned();
+        if last.is_none() {
+            scan.table += 1;
+        } else if !self.sender.deliver(keys).await {
+            return Next::NOW.after_rest(RETRY_PAUSE);
+        }
+        scan.after = last;
+        Next::NOW
     }
 }
 
 impl Sender {
-    fn new(vault: VaultService, key: (String, String)) -> Self {
-        let (channel, address) = key.clone();
-        let link = Arc::new(Link { channel, address, state: Default::default() });
-        vault.0.links.0.lock().insert(key, Arc::clone(&link));
-        Self { vault, link }
-    }
-
-    async fn run(self) {
-        tokio::join!(
-            Box::pin(self.follow(Lane::Keys)),
-            Box::pin(self.follow(Lane::Contents)),
-            Box::pin(self.scan_when_due()),
-        );
-    }
-
-    /// Sends one lane of the journal, and heartbeats while it is idle.
-    async fn follow(&self, lane: Lane) {
-        let journal = &self.vault.0.store.journal;
-        let (mut position, mut heartbeat) = (0, Instant::now());
-        loop {
-            let page = journal.page(position, &self.link.channel, lane);
-            if page.has_gap {
-                self.link.state.send_modify(|state| state.scans_due += 1);
-            }
-            let is_behind = self.link.state.borrow().confirmed[lane as usize].is_none();
-            if is_behind || !page.keys.is_empty() || Instant::now() >= heartbeat {
-                self.deliver(&page.keys).await;
-                heartbeat = Instant::now() + REPLICA_HEARTBEAT;
-            }
-            position = page.end;
-            if !is_behind || journal.end() - position < BATCH_KEYS {
-                self.link.confirm(lane, Some(position));
-            }
-            let _ = timeout_at(heartbeat, journal.wait_for(position)).await;
-        }
-    }
-
-    async fn scan_when_due(&self) {
-        let mut state = self.link.state.subscribe();
-        loop {
-            let is_due = |it: &State| it.scans_due > it.scans_done;
-            let _ = timeout(REPLICA_RESCAN, state.wait_for(is_due)).await;
-            let due = state.borrow().scans_due;
-            match self.scan().await {
-                Ok(()) => self.link.state.send_modify(|state| state.scans_done = due),
-                Err(status) => {
-                    tracing::error!(reason = status.message(), "the scan for a replica failed");
-                    sleep(REPLICA_HEARTBEAT).await;
+    /// Sends the current rows under these keys. Returns whether the replica has merged them.
+    async fn deliver(&self, keys: Vec<String>) -> bool {
+        let Link { channel, address, state, .. } = &*self.link;
+        let sent = self.send(keys).await;
+        let was_failing = std::mem::replace(&mut state.lock().is_failing, sent.is_err());
+        match &sent {
+            Ok(instance) => {
+                let earlier = state.lock().instance.replace(*instance);
+                if earlier != Some(*instance) {
+                    self.link.request_scan();
                 }
             }
-        }
-    }
-
-    async fn scan(&self) -> Result<(), Status> {
-        for table in Table::ALL {
-            let mut after = table.range(&self.link.channel);
-            loop {
-                let channel = self.link.channel.clone();
-                let read = move |inner: &Inner| inner.store.keys_after(table, &channel, &after);
-                let keys = self.vault.blocking(read).await?;
-                let Some(last) = keys.last() else { break };
-                after = last.clone();
-                self.deliver(&keys).await;
-            }
-        }
-        Ok(())
-    }
-
-    /// Sends the current rows under these keys until the replica has merged them.
-    async fn deliver(&self, keys: &[String]) {
-        let Link { channel, address, state } = &*self.link;
-        let instance = loop {
-            let status = match self.send(keys.to_vec()).await {
-                Ok(instance) => break instance,
-                Err(status) => status,
-            };
-            self.link.release_writes();
-            if state.send_if_modified(|it| !std::mem::replace(&mut it.is_failing, true)) {
+            Err(status) => {
+                self.link.release_writes();
                 let reason = match status.code() {
                     Code::PermissionDenied => "its channel configuration does not list this peer",
                     _ => status.message(),
                 };
-                tracing::warn!(channel, address, reason, "a replica of this vault is out of sync");
+                if !was_failing {
+                    tracing::warn!(
+                        channel,
+                        address,
+                        reason,
+                        "a replica of this vault is out of sync"
+                    );
+                }
             }
-            sleep(RETRY_PAUSE).await;
-        };
-        state.send_modify(|state| {
-            state.is_failing = false;
-            state.scans_due += u64::from(state.instance.replace(instance) != Some(instance));
-        });
+        }
+        sent.is_ok()
     }
 
     /// One attempt. Returns the replica's instance.
@@ -153,6 +201,7 @@ impl Sender {
         let signed = self.vault.blocking(move |inner| inner.signed_rows(&replica, channel, keys));
         let mut merged = pin!(client.merge(signed.await?));
         let answer = tokio::select! {
+            biased;
             answer = &mut merged => answer,
             () = presence.silence() => {
                 self.link.release_writes();
@@ -179,7 +228,7 @@ impl Inner {
     ) -> Result<SignedRequest, Error> {
         self.store.note_replica(to)?;
         let rows = self.store.rows_to_replicate(keys)?;
-        let (timestamp, nanos) = moment();
+        let (timestamp, nanos) = self.store.moment();
         self.sign(&MergeHeader {
             height: self.ledger.height(&channel_id),
             channel_id,

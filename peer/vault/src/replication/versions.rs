@@ -10,7 +10,6 @@ use prost::Message;
 use rocksdb::WriteBatch;
 
 use super::rows::Table;
-use crate::copying::moment;
 use crate::wraps::{Which, range, wrap_key};
 use crate::{Error, Store};
 
@@ -25,20 +24,23 @@ pub(super) fn version_of(value: &[u8]) -> u64 {
     Version::decode(value).map_or(0, |version| version.micros)
 }
 
-pub(super) fn now_micros() -> u64 {
-    let (seconds, nanos) = moment();
-    seconds.unsigned_abs().saturating_mul(1_000_000).saturating_add(u64::from(nanos / 1_000))
-}
-
-fn version_after(earlier: Option<u64>) -> Vec<u8> {
-    Version { micros: now_micros().max(earlier.unwrap_or(0).saturating_add(1)) }.encode_to_vec()
-}
-
 fn tombstone_key(channel: &str, record: &Id, which: Which<'_>) -> String {
     format!("{}{channel}/{record}/{}", Table::Tombstones.prefix(), which.pattern())
 }
 
 impl Store {
+    pub(super) fn now_micros(&self) -> u64 {
+        let (seconds, nanos) = self.moment();
+        seconds.unsigned_abs().saturating_mul(1_000_000).saturating_add(u64::from(nanos / 1_000))
+    }
+
+    /// Under the write lock, no other write can take the same version.
+    fn version_after(&self, earlier: Option<u64>) -> Vec<u8> {
+        self.assert_writing();
+        let micros = self.now_micros().max(earlier.unwrap_or(0).saturating_add(1));
+        Version { micros }.encode_to_vec()
+    }
+
     /// The encoded version for a share that is stored now. It is empty in a vault without replicas.
     pub(crate) fn next_version(
         &self,
@@ -50,7 +52,11 @@ impl Store {
             return Ok(Vec::new());
         }
         let stored = self.version_at(&wrap_key(channel, record, data_key, recipient))?;
-        Ok(version_after(stored.max(self.deleted_at((channel, record), data_key, recipient)?)))
+        Ok(self.version_after(stored.max(self.deleted_at(
+            (channel, record),
+            data_key,
+            recipient,
+        )?)))
     }
 
     /// Adds the tombstone of a deletion to `batch`. It also covers shares that only a replica has yet.
@@ -63,7 +69,7 @@ impl Store {
         let key = tombstone_key(channel, record, which);
         let covered = self.covered((channel, record), which)?;
         let newest = covered.into_iter().map(|(_, version)| version).max();
-        batch.put(&key, version_after(newest.max(self.version_at(&key)?)));
+        batch.put(&key, self.version_after(newest.max(self.version_at(&key)?)));
         Ok(())
     }
 

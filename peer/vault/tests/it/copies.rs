@@ -5,8 +5,9 @@ use std::time::Duration;
 
 use carecord_proto::carecord::vault::{Wrap, receipt::What};
 use carecord_sdk::seal::{Binding, DataKey, SEGMENT_BYTES};
-use carecord_vault::{Limits, Round, verify_receipt};
+use carecord_vault::{Background, Limits, Round, verify_receipt};
 use tempfile::TempDir;
+use tokio::time::sleep;
 
 use crate::world::running::acquaint;
 use crate::world::{Added, Person, Running, VAULT, Ward, content, random_id};
@@ -48,7 +49,6 @@ impl Fleet {
 
     pub(crate) async fn stop(&mut self, at: usize) {
         let stopped = self.vaults[at].take().unwrap();
-        // The others' connections to it would keep its stores open.
         acquaint(&self.vaults.iter().flatten().collect::<Vec<_>>()).await;
         stopped.stop().await;
     }
@@ -108,16 +108,21 @@ impl Fleet {
         file_of(self.dirs[at].path(), cid)
     }
 
+    /// Starts a vault's background work, with routine checks only once an hour.
+    pub(crate) fn work(&self, at: usize) -> Background {
+        self.vault(at).service.start(Duration::from_secs(3_600))
+    }
+
     pub(crate) async fn round(&self, at: usize) -> Round {
         self.vault(at).service.replicate().await.unwrap()
     }
 }
 
-fn file_of(dir: &Path, cid: &str) -> PathBuf {
+pub(crate) fn file_of(dir: &Path, cid: &str) -> PathBuf {
     dir.join("contents").join(&cid[cid.len() - 2..]).join(cid)
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_named_content_gets_copies_at_three_organisations_and_no_more() {
     let fleet = Fleet::new().await;
     let sealed = content(3 << 20);
@@ -139,7 +144,7 @@ async fn a_named_content_gets_copies_at_three_organisations_and_no_more() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_wiped_vault_gets_its_contents_back_from_the_others() {
     let mut fleet = Fleet::new().await;
     let sealed = content((1 << 20) + 77);
@@ -159,7 +164,7 @@ async fn a_wiped_vault_gets_its_contents_back_from_the_others() {
     assert_eq!(fleet.round(left[1]).await.sent, 0);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_copy_that_was_damaged_does_not_prove_itself_and_is_replaced() {
     let fleet = Fleet::new().await;
     let sealed = content(1000);
@@ -175,7 +180,7 @@ async fn a_copy_that_was_damaged_does_not_prove_itself_and_is_replaced() {
     assert_eq!(std::fs::read(&file).unwrap(), sealed);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_copy_that_the_own_ledger_does_not_name_expires_like_any_upload() {
     let fleet = Fleet::new().await;
     let (unnamed, later) = (content(500), crate::world::now() + 2 * 86_400);
@@ -190,7 +195,7 @@ async fn a_copy_that_the_own_ledger_does_not_name_expires_like_any_upload() {
     assert!(fleet.readable(&cid, &unnamed).await.is_empty());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn any_part_of_a_large_content_is_read_alone_and_checked_before_it_is_sent() {
     let fleet = Fleet::new().await;
     let plain = content(9 * SEGMENT_BYTES + 5);
@@ -221,7 +226,7 @@ async fn any_part_of_a_large_content_is_read_alone_and_checked_before_it_is_sent
     assert!(refusal.contains("CR-VLT-023"), "{refusal}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_deletion_receipt_verifies_offline_and_not_when_altered() {
     let ward = Ward::among(&MEMBERS[1..]);
     let (patient, author) = (ward.person("patient"), ward.person("practitioner"));
@@ -252,99 +257,76 @@ async fn a_deletion_receipt_verifies_offline_and_not_when_altered() {
     assert!(verify_receipt(&by_a_person, &ward.bundle()).is_err(), "people sign no receipts");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn new_contents_are_copied_as_soon_as_they_are_named_though_a_round_hangs() {
     let mut fleet = Fleet::new().await;
     fleet.record(&content(100)).await;
     // After a start it is an old one, and the round asks for it where nobody answers.
     fleet.stop(0).await;
     fleet.start(0).await;
-    let silent = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-    fleet.vault(0).misdirect(silent.local_addr().unwrap());
-    let service = fleet.vault(0).service.clone();
-    let copying = tokio::spawn(async move {
-        service.keep_copies(std::time::Duration::from_secs(3_600)).await;
-    });
-    let _asked = silent.accept().await.unwrap();
+    fleet.vault(0).misdirect();
+    let _work = fleet.work(0);
+    sleep(Duration::from_millis(100)).await;
     acquaint(&fleet.vaults.iter().flatten().collect::<Vec<_>>()).await;
     let sealed = content(10_000);
-    let mut found = 0;
     let (_, cid) = fleet.record(&sealed).await;
-    for _ in 0..100 {
-        found = fleet.readable(&cid, &sealed).await.len();
-        if found == 3 {
-            break;
-        }
-        tokio::time::sleep(std::time::Duration::from_millis(100)).await;
-    }
-    copying.abort();
-    assert_eq!(found, 3);
+    // The round gives up on a silent vault after two seconds.
+    sleep(Duration::from_millis(100)).await;
+    assert_eq!(fleet.readable(&cid, &sealed).await.len(), 3);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_round_goes_past_vaults_that_take_a_connection_and_say_nothing() {
     let fleet = Fleet::new().await;
     fleet.record(&content(100)).await;
-    let silent = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-    fleet.vault(0).misdirect(silent.local_addr().unwrap());
+    fleet.vault(0).misdirect();
     let round = fleet.vault(0).service.replicate();
     let round = tokio::time::timeout(carecord_vault::limits::ANSWER_PATIENCE, round).await;
     assert_eq!(round.expect("nobody waits for the silent").unwrap().unanswered, 1);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_round_that_found_a_vault_down_is_repeated_long_before_the_next_pause() {
-    is_copied_soon_after(async |vault| vault.miss(MEMBERS[1])).await;
+    is_copied_soon_after(async |vault| {
+        acquaint(&[vault]).await;
+        vault.miss(MEMBERS[1]);
+    })
+    .await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_round_is_repeated_when_a_new_members_peer_becomes_known() {
     is_copied_soon_after(async |vault| acquaint(&[vault]).await).await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn after_a_start_a_content_is_short_only_if_a_vault_misses_two_rounds() {
     let fleet = Fleet::of(&MEMBERS[..2]).await;
     fleet.record(&content(100)).await;
-    let (vault, begun) = (fleet.vault(0), std::time::Instant::now());
+    let vault = fleet.vault(0);
     acquaint(&[vault]).await;
     vault.miss(MEMBERS[1]);
-    let counted = tokio::time::timeout(Duration::from_secs(60), async {
-        while vault.metrics.short.get() == 0 {
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
-    });
-    tokio::select! {
-        () = vault.service.keep_copies(Duration::from_secs(3_600)) => unreachable!(),
-        counted = counted => counted.unwrap(),
-    }
-    assert!(begun.elapsed() >= Duration::from_secs(5));
+    let _work = fleet.work(0);
+    sleep(Duration::from_secs(4)).await;
+    assert_eq!(vault.metrics.short.get(), 0);
+    sleep(Duration::from_secs(2)).await;
+    assert_eq!(vault.metrics.short.get(), 1);
 }
 
 async fn is_copied_soon_after(outage: impl AsyncFnOnce(&Running)) {
     let fleet = Fleet::of(&MEMBERS[..2]).await;
     let (_, cid) = fleet.record(&content(100)).await;
     outage(fleet.vault(0)).await;
-    let copied = async {
-        // The first attempts for a new content end with the future that makes them.
-        let first = fleet.vault(0).service.keep_copies(Duration::from_secs(3_600));
-        tokio::time::timeout(Duration::from_millis(100), first).await.unwrap_err();
-        let returning = async {
-            tokio::time::sleep(Duration::from_secs(1)).await;
-            acquaint(&[fleet.vault(0), fleet.vault(1)]).await;
-            while !fleet.file(1, &cid).exists() {
-                tokio::time::sleep(Duration::from_millis(50)).await;
-            }
-        };
-        tokio::select! {
-            () = fleet.vault(0).service.keep_copies(Duration::from_secs(3_600)) => unreachable!(),
-            () = returning => {}
-        }
-    };
-    tokio::time::timeout(Duration::from_secs(120), copied).await.unwrap();
+    let _work = fleet.work(0);
+    // The attempts for a new content have ended by then.
+    sleep(Duration::from_secs(100)).await;
+    assert!(!fleet.file(1, &cid).exists());
+    acquaint(&[fleet.vault(0), fleet.vault(1)]).await;
+    sleep(Duration::from_secs(10)).await;
+    assert!(fleet.file(1, &cid).exists());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn on_a_channel_of_two_a_content_with_two_copies_is_not_short() {
     let fleet = Fleet::of(&MEMBERS[..2]).await;
     fleet.record(&content(100)).await;

@@ -31,7 +31,7 @@ impl Fleet {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_contents_of_an_erased_record_leave_every_vault_also_one_that_was_away() {
     let mut fleet = Fleet::of(&MEMBERS).await;
     let patient = fleet.ward.person("patient");
@@ -63,7 +63,7 @@ async fn the_contents_of_an_erased_record_leave_every_vault_also_one_that_was_aw
     assert_eq!(fleet.told(away, &record).await.len(), 1);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn what_another_record_names_stays_until_that_one_is_erased_too() {
     let fleet = Fleet::of(&MEMBERS[..1]).await;
     let [one, other] = [fleet.ward.person("patient"), fleet.ward.person("patient")];
@@ -80,7 +80,7 @@ async fn what_another_record_names_stays_until_that_one_is_erased_too() {
     assert!(fleet.readable(&cid, &sealed).await.is_empty());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_erasure_that_a_disk_error_interrupts_is_repeated_soon() {
     let fleet = Fleet::of(&MEMBERS).await;
     let patient = fleet.ward.person("patient");
@@ -90,19 +90,11 @@ async fn an_erasure_that_a_disk_error_interrupts_is_repeated_soon() {
     // The vault cannot delete a directory that is in the place of a file.
     let (file, tree) = (fleet.file(0, &cid), fleet.file(0, &cid).with_extension("tree"));
     std::fs::remove_file(&file).and_then(|()| std::fs::create_dir(&file)).unwrap();
-    let pause = || tokio::time::sleep(Duration::from_millis(200));
-    let erased = tokio::time::timeout(Duration::from_secs(90), async {
-        // The tree is deleted just before the step that fails.
-        while tree.exists() {
-            pause().await;
-        }
-        std::fs::remove_dir(&file).unwrap();
-        while fleet.told(0, &record).await.is_empty() {
-            pause().await;
-        }
-    });
-    tokio::select! {
-        () = fleet.vault(0).service.keep_clean() => panic!("the sweeps have stopped"),
-        waited = erased => waited.unwrap(),
-    }
+    let work = fleet.work(0);
+    tokio::time::sleep(Duration::from_secs(10)).await;
+    // The tree is deleted just before the step that fails.
+    assert!(!tree.exists() && !work.is_idle() && fleet.told(0, &record).await.is_empty());
+    std::fs::remove_dir(&file).unwrap();
+    tokio::time::timeout(Duration::from_secs(90), work.until_idle()).await.unwrap();
+    assert_eq!(fleet.told(0, &record).await.len(), 1);
 }

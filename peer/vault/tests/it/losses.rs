@@ -52,7 +52,7 @@ impl Scene {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_acknowledged_key_is_not_short_at_any_holder_until_its_shares_come_back() {
     let mut scene = Scene::with_one_share().await;
     refused(scene.acknowledge(1, REASON).await, "CR-VLT-032");
@@ -98,7 +98,7 @@ async fn an_acknowledged_key_is_not_short_at_any_holder_until_its_shares_come_ba
     scene.until_unrepairable(1).await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_acknowledged_content_is_neither_damaged_nor_short_until_a_copy_comes_back() {
     let scene = Scene::of(3).await;
     scene.store(&scene.record).await;
@@ -128,7 +128,7 @@ async fn an_acknowledged_content_is_neither_damaged_nor_short_until_a_copy_comes
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_lost_record_that_is_retracted_needs_no_operator() {
     let scene = Scene::with_one_share().await;
     scene.until(async || scene.fleet.vault(1).service.short_records() == 1).await;
@@ -137,7 +137,7 @@ async fn a_lost_record_that_is_retracted_needs_no_operator() {
     assert!(scene.is_lost_for_readers(1).await);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_retracted_record_that_can_be_repaired_is_repaired() {
     let mut scene = Scene::of(3).await;
     scene.store(&scene.record).await;
@@ -152,7 +152,7 @@ async fn a_retracted_record_that_can_be_repaired_is_repaired() {
     scene.until(async || scene.has_its_share(1).await).await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_spare_share_for_a_removed_holder_keeps_no_record_short() {
     let mut scene = Scene::of(3).await;
     scene.stop(2).await;
@@ -164,7 +164,7 @@ async fn a_spare_share_for_a_removed_holder_keeps_no_record_short() {
     assert_eq!(scene.fleet.round(0).await.short, 0);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn users_and_other_members_registrars_can_neither_list_nor_acknowledge() {
     let scene = Scene::with_one_share().await;
     let records = std::slice::from_ref(&scene.record.id);

@@ -10,6 +10,7 @@ mod contents;
 mod copies;
 mod emergency;
 mod erasures;
+mod histories;
 mod losses;
 mod pending;
 mod places;

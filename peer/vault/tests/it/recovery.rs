@@ -13,7 +13,6 @@ use carecord_sdk::vault::NamedBy;
 use carecord_sdk::wrap;
 use carecord_vault::Ledger;
 use carecord_vault::limits::RECORDS_PER_COMPARISON;
-use futures::future::join_all;
 
 use crate::copies::Fleet;
 use crate::shares::{on_disk, refused};
@@ -108,7 +107,7 @@ impl Scene {
     pub(crate) async fn lose(&mut self, at: usize) {
         self.stop(at).await;
         // It opens only when the stopped vault has let go of it.
-        drop(crate::world::open(&self.fleet.dir(at).join("wraps")).await);
+        drop(crate::world::starting::open(&self.fleet.dir(at).join("wraps")).await);
         for store in ["wraps", "contents"] {
             std::fs::remove_dir_all(self.fleet.dir(at).join(store)).unwrap();
         }
@@ -135,17 +134,13 @@ impl Scene {
 
     /// Runs the vaults' own work until the condition holds.
     pub(crate) async fn until(&self, condition: impl AsyncFn() -> bool) {
-        let work =
-            |at| self.fleet.vault(at).service.keep_complete(Vec::new, Duration::from_secs(3_600));
+        let _work = Vec::from_iter(self.running().map(|at| self.fleet.work(at)));
         let holds = async {
             while !condition().await {
-                tokio::time::sleep(Duration::from_millis(50)).await;
+                tokio::time::sleep(Duration::from_millis(500)).await;
             }
         };
-        tokio::select! {
-            _ = join_all(self.running().map(work)) => unreachable!("the work never ends"),
-            held = tokio::time::timeout(Duration::from_secs(120), holds) => held.unwrap(),
-        }
+        tokio::time::timeout(Duration::from_secs(120), holds).await.unwrap();
     }
 
     /// Starts a vault as a peer does.
@@ -155,7 +150,7 @@ impl Scene {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_write_during_an_outage_survives_the_loss_of_either_vault_that_took_it() {
     for lost in [0, 1] {
         let mut scene = Scene::of(3).await;
@@ -188,7 +183,7 @@ async fn a_write_during_an_outage_survives_the_loss_of_either_vault_that_took_it
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_record_with_one_share_left_is_reported_and_no_share_is_made_up() {
     let mut scene = Scene::of(3).await;
     scene.stop(2).await;
@@ -206,7 +201,7 @@ async fn a_record_with_one_share_left_is_reported_and_no_share_is_made_up() {
     assert_eq!(scene.released(&scene.record, 0).await, None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_share_that_an_older_client_left_out_is_recovered_when_its_block_arrives() {
     let mut scene = Scene::of(3).await;
     scene.stop(2).await;
@@ -216,7 +211,7 @@ async fn a_share_that_an_older_client_left_out_is_recovered_when_its_block_arriv
     scene.until(async || scene.has_its_share(2).await).await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_lost_vault_recovers_every_page_from_the_holders_of_each_record() {
     let mut scene = Scene::of(4).await;
     let add = |_| scene.fleet.ward.record(&scene.fleet.author, &scene.patient, &scene.cid);
@@ -235,7 +230,7 @@ async fn a_lost_vault_recovers_every_page_from_the_holders_of_each_record() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn each_of_two_holders_gets_its_shares_back_from_the_other() {
     let mut scene = Scene::of(2).await;
     scene.store(&scene.record).await;
@@ -252,7 +247,7 @@ async fn each_of_two_holders_gets_its_shares_back_from_the_other() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_deleted_share_takes_its_spare_share_along() {
     let mut scene = Scene::of(3).await;
     scene.stop(2).await;
@@ -269,11 +264,11 @@ async fn a_deleted_share_takes_its_spare_share_along() {
     assert!(offered().await.is_empty() && !on_disk(scene.fleet.dir(0), &spare));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_share_that_only_waits_after_a_deletion_is_not_reported_as_lost() {
     let scene = Scene::of(3).await;
     scene.store(&scene.record).await;
-    let (vault, begun) = (scene.fleet.vault(0), std::time::Instant::now());
+    let (vault, begun) = (scene.fleet.vault(0), tokio::time::Instant::now());
     let client = vault.sdk(&scene.patient).await;
     client.delete_wraps(&scene.record.id, Some(&scene.patient.kid)).await.unwrap();
     vault.service.check_channel(CHANNEL);
@@ -282,7 +277,7 @@ async fn a_share_that_only_waits_after_a_deletion_is_not_reported_as_lost() {
     assert_eq!((vault.service.short_records(), vault.service.unrepairable_records()), (1, 0));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_write_is_not_confirmed_while_one_vault_alone_has_it() {
     let mut scene = Scene::of(3).await;
     scene.store(&scene.record).await;
@@ -294,7 +289,7 @@ async fn a_write_is_not_confirmed_while_one_vault_alone_has_it() {
     assert_eq!(scene.fleet.readable(&scene.cid, SEALED).await, [0, 1]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn only_a_holder_gets_parts_and_never_a_spare_share_that_it_could_read() {
     let scene = Scene::of(4).await;
     scene.store(&scene.record).await;
@@ -318,7 +313,7 @@ async fn only_a_holder_gets_parts_and_never_a_spare_share_that_it_could_read() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_record_that_is_committed_after_its_vault_was_lost_has_its_ciphertext() {
     let mut scene = Scene::of(3).await;
     let (id, sealed) = (random_id(), &[8]);
@@ -331,7 +326,7 @@ async fn a_record_that_is_committed_after_its_vault_was_lost_has_its_ciphertext(
     scene.until(async || scene.fleet.readable(&cid, sealed).await.contains(&0)).await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_partners_spare_shares_are_renewed_when_it_registers_another_key() {
     let mut scene = Scene::of(2).await;
     scene.store(&scene.record).await;
@@ -348,7 +343,7 @@ async fn a_partners_spare_shares_are_renewed_when_it_registers_another_key() {
     scene.until(async || scene.has_its_share(1).await).await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_record_whose_shares_every_holder_has_lost_is_reported() {
     let scene = Scene::of(2).await;
     scene.fleet.vault(0).service.check_channel(CHANNEL);

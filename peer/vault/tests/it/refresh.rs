@@ -39,7 +39,7 @@ fn fitting(scene: &Scene, some: &[Wrap], others: &[Wrap]) -> usize {
     some.iter().flat_map(|a| others.iter().filter(|b| join(a, b).ok() == whole)).count()
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn each_refresh_makes_all_earlier_shares_worthless() {
     let scene = stored().await;
     let mut earlier = original(&scene).to_vec();
@@ -58,7 +58,7 @@ async fn each_refresh_makes_all_earlier_shares_worthless() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn no_share_changes_while_a_holder_is_down() {
     let mut scene = stored().await;
     scene.stop(2).await;
@@ -71,7 +71,7 @@ async fn no_share_changes_while_a_holder_is_down() {
     assert_eq!((fitting(&scene, &now, &now), fitting(&scene, &now, &original(&scene))), (6, 0));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_refresh_waits_for_a_holder_that_the_channel_does_not_list_yet() {
     let mut scene = stored().await;
     scene.stop(2).await;
@@ -84,7 +84,7 @@ async fn a_refresh_waits_for_a_holder_that_the_channel_does_not_list_yet() {
     assert_eq!((fitting(&scene, &now, &now), fitting(&scene, &now, &original(&scene))), (6, 0));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_vault_with_a_share_from_before_the_refresh_gets_the_current_one() {
     let mut scene = stored().await;
     refresh(&scene).await;
@@ -97,7 +97,7 @@ async fn a_vault_with_a_share_from_before_the_refresh_gets_the_current_one() {
     assert_eq!(current(&scene).await, refreshed);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_vault_begins_no_refresh_unless_it_is_allowed_to() {
     let scene = Scene::of(3).await;
     scene.store(&scene.record).await;

@@ -32,7 +32,7 @@ fn flip_last_bit(file: &Path) {
     fs::write(file, bytes).unwrap();
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn changed_truncated_and_extended_files_are_found_and_replaced() {
     let (fleet, sealed) = (Fleet::of(&MEMBERS).await, content(1_000));
     let (_, cid) = fleet.record(&sealed).await;
@@ -49,7 +49,7 @@ async fn changed_truncated_and_extended_files_are_found_and_replaced() {
     assert_eq!(fleet.readable(&cid, &sealed).await, [0, 2]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn missing_files_without_a_copy_are_reported_on_every_page() {
     let fleet = Fleet::of(&MEMBERS).await;
     for size in 0..=VERIFIED_FAULTS_PER_ANSWER {
@@ -58,7 +58,7 @@ async fn missing_files_without_a_copy_are_reported_on_every_page() {
     assert_eq!(verify(&fleet, true).await, [(true, false); VERIFIED_FAULTS_PER_ANSWER + 1]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_content_that_only_the_ledger_lists_is_fetched_or_reported() {
     for (is_copied, faults) in [(true, vec![]), (false, vec![(true, false)])] {
         let mut scene = Scene::of(3).await;
@@ -74,25 +74,21 @@ async fn a_content_that_only_the_ledger_lists_is_fetched_or_reported() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_failed_read_starts_the_repair() {
     let (fleet, sealed) = (Fleet::of(&MEMBERS).await, content(300_000));
     let (_, cid) = fleet.record(&sealed).await;
     fleet.round(0).await;
     flip_last_bit(&fleet.file(0, &cid));
     assert_eq!(fleet.readable(&cid, &sealed).await, [1, 2]);
-    let repaired = tokio::time::timeout(Duration::from_secs(60), async {
-        while fs::read(fleet.file(0, &cid)).unwrap() != sealed {
-            tokio::time::sleep(Duration::from_millis(10)).await;
-        }
-    });
-    tokio::select! {
-        () = fleet.vault(0).service.keep_repairing() => panic!("repairs have stopped"),
-        waited = repaired => waited.unwrap(),
-    }
+    let work = fleet.work(0);
+    tokio::time::timeout(Duration::from_secs(5), work.until_idle()).await.unwrap();
+    assert_eq!(fs::read(fleet.file(0, &cid)).unwrap(), sealed);
+    let metrics = &fleet.vault(0).metrics;
+    assert_eq!((metrics.damage_found.get(), metrics.damaged.get()), (1, 0));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn only_the_organisations_own_operators_may_verify() {
     let fleet = Fleet::of(&MEMBERS).await;
     let operator = fleet.ward.with_certificate("hospital-admin");
@@ -101,4 +97,16 @@ async fn only_the_organisations_own_operators_may_verify() {
         let refusal = fleet.vault(at).sdk(caller).await.verify_page("", false).await.unwrap_err();
         assert!(refusal.to_string().contains("CR-VLT-031"), "{refusal}");
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_count_of_damage_ends_with_the_copy_that_another_vault_sends() {
+    let (fleet, sealed) = (Fleet::of(&MEMBERS).await, content(1_000));
+    let (_, cid) = fleet.record(&sealed).await;
+    fleet.round(0).await;
+    fs::remove_file(fleet.file(0, &cid)).unwrap();
+    assert_eq!(verify(&fleet, false).await, [(true, false)]);
+    assert_eq!(fleet.vault(0).metrics.damaged.get(), 1);
+    assert_eq!(fleet.round(1).await.sent, 1);
+    assert_eq!(fleet.vault(0).metrics.damaged.get(), 0);
 }

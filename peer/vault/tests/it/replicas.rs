@@ -5,10 +5,11 @@ use std::time::Duration;
 use carecord_proto::carecord::vault::Wrap;
 use carecord_sdk::vault::{NamedBy, Vault};
 use tempfile::TempDir;
-use tokio::task::JoinSet;
 
 use crate::world::running::acquaint;
-use crate::world::{Added, CHANNEL, Person, Running, Ward, now, random, random_id};
+use crate::world::{Added, Person, Running, Ward, now, random, random_id};
+
+const HOUR: Duration = Duration::from_secs(3_600);
 
 struct Pair {
     ward: Ward,
@@ -33,25 +34,25 @@ impl Pair {
 
     /// Replicates until both are in sync, and then separates them again.
     async fn sync(&self) {
-        let mut tasks = JoinSet::new();
-        for service in self.vaults.iter().map(|it| it.service.clone()) {
-            tasks.spawn(async move { service.keep_replicas(|| vec![CHANNEL.to_owned()]).await });
+        let work = self.vaults.each_ref().map(|vault| vault.service.start(HOUR));
+        for vault in &self.vaults {
+            self.wait_for(vault, 1).await;
         }
-        self.wait_for(1).await;
-        tasks.shutdown().await;
-        self.wait_for(0).await;
+        drop(work);
+        for vault in &self.vaults {
+            self.wait_for(vault, 0).await;
+        }
     }
 
-    async fn wait_for(&self, in_sync: usize) {
+    /// Waits until so many replicas have all of the vault's data.
+    async fn wait_for(&self, vault: &Running, in_sync: usize) {
         let operator = self.ward.with_certificate("hospital-admin");
         let waiting = async {
-            for vault in &self.vaults {
-                while vault.in_sync(&operator).await != in_sync {
-                    tokio::time::sleep(Duration::from_millis(10)).await;
-                }
+            while vault.in_sync(&operator).await != in_sync {
+                tokio::time::sleep(Duration::from_millis(50)).await;
             }
         };
-        tokio::time::timeout(Duration::from_secs(120), waiting).await.unwrap();
+        tokio::time::timeout(Duration::from_secs(20), waiting).await.unwrap();
     }
 
     /// A record with its content and the patient's share in one vault.
@@ -77,7 +78,7 @@ impl Pair {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn each_catches_up_and_both_hold_the_same_share() {
     let pair = Pair::new().await;
     let stored = [pair.store(0).await, pair.store(1).await];
@@ -97,7 +98,7 @@ async fn each_catches_up_and_both_hold_the_same_share() {
     pair.clients[0].replicas_in_sync().await.unwrap_err();
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_deletion_reaches_shares_that_it_never_saw_but_not_later_ones() {
     let pair = Pair::new().await;
     let (old, _) = pair.store(0).await;
@@ -113,20 +114,23 @@ async fn a_deletion_reaches_shares_that_it_never_saw_but_not_later_ones() {
     assert_eq!(pair.shares(&old).await, [1, 1]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_erased_record_does_not_come_back_from_a_replica() {
     let pair = Pair::new().await;
     let (record, cid) = pair.store(0).await;
     pair.sync().await;
+    pair.vaults[1].view.set_behind(true);
     pair.ward.act(&pair.patient, &["records:Erase", &record.id]);
     pair.vaults[0].service.sweep(now()).await.unwrap();
-    pair.sync().await;
+    // The vault that is behind still offers the record to the other.
+    let _work = pair.vaults[1].service.start(HOUR);
+    pair.wait_for(&pair.vaults[1], 1).await;
     pair.clients[1].get(&cid).await.unwrap();
     pair.clients[0].get(&cid).await.unwrap_err();
     assert_eq!(pair.clients[0].delete_wraps(&record.id, None).await.unwrap(), 0);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_revocation_without_the_home_voids_earlier_accesses_and_the_share_is_swept() {
     let pair = Pair::new().await;
     let Pair { ward, patient, .. } = &pair;

@@ -32,7 +32,7 @@ impl Scene {
         let (patient, author) = (ward.person("patient"), ward.person("practitioner"));
         let record = ward.record(&author, &patient, &cid("a record"));
         let mut vaults = Vec::new();
-        for admin in &ward.admins {
+        for admin in ward.admins.iter() {
             let dir = tempfile::tempdir().unwrap();
             let vault = ward.vault_of(&admin.caller().msp_id, dir.path()).await;
             vaults.push((share_of(&vault, &record), (dir, vault)));

@@ -96,6 +96,6 @@ async function sealBatch(me, records, to) {
   const sealed = await Promise.all(sealing);
   const keptAt = (/** @type {number} */ place) =>
     sealed.flatMap(({ record, shares }) => (shares.length ? [{ record: record.id, wrap: shares[place] }] : []));
-  await storeSafely(me, records, { committed }, (vault, place) => vault.storeMany(keptAt(place)));
+  await storeSafely(me, records, { committed, readers: [to.kid] }, (vault, place) => vault.storeMany(keptAt(place)));
   return sealed.filter(({ shares }) => !shares.length).map(({ record }) => record);
 }

@@ -163,16 +163,17 @@ export async function storeWraps(me, { record, dataKey, committed, isNew }, wrap
     await Promise.all(wraps.map((it) => (it.share ? [it] : inShares(it, dataKey, keepers.length))))
   ).flat();
   const keptAt = (/** @type {number} */ place) => shares.filter(({ share }) => !share || share === place + 1);
-  await storeSafely(me, [record], { committed, isNew }, (vault, place) => vault.putWraps(id, keptAt(place), referral));
+  const write = { committed, isNew, readers: wraps.map((it) => it.recipientKid) };
+  await storeSafely(me, [record], write, (vault, place) => vault.putWraps(id, keptAt(place), referral));
 }
 
 /**
  * Stores key shares so that they survive the loss of any one vault (decision 83).
  * @param {Caller} me @param {Record[]} records with the same keepers
- * @param {{ committed?: Committed, isNew?: boolean }} write `isNew` if only one vault may have the ciphertext so far
+ * @param {{ committed?: Committed, isNew?: boolean, readers: string[] }} write `isNew` if only one vault may have the ciphertext so far, and the readers' key ids
  * @param {(vault: Vault, place: number) => Promise<void>} store
  */
-export async function storeSafely(me, records, { committed, isNew = false }, store) {
+export async function storeSafely(me, records, { committed, isNew = false, readers }, store) {
   const [{ keepers }, ids] = [records[0], records.map((it) => it.id)];
   const write = async () => {
     const confirmed = await me.atVaults(keepers, needed(records[0]), committed, (vault, place) =>
@@ -182,7 +183,7 @@ export async function storeSafely(me, records, { committed, isNew = false }, sto
     const present = keepers.filter((it) => confirmed.includes(it));
     const absent = keepers.filter((it) => !confirmed.includes(it));
     const asked = present.length <= NEEDED ? present : present.slice(0, isNew ? 1 : 0);
-    await Promise.all(asked.map((org, place) => me.vault(org).protect(ids, absent, isNew && place === 0)));
+    await Promise.all(asked.map((org, place) => me.vault(org).protect(ids, absent, isNew && place === 0, readers)));
   };
   await patiently(me.gateway.patienceMs, write, (error) => error.transient);
 }

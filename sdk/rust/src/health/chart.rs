@@ -126,7 +126,8 @@ impl Person {
             Err(error) if !error.is_unreached() => Ok(records.to_vec()),
             stored => {
                 let confirmed = Vec::from_iter(stored?.into_keys());
-                self.protect(records, &confirmed, Stored::Shares).await.map(|()| left)
+                let reader = [to.kid.to_string()];
+                self.protect(records, &reader, &confirmed, Stored::Shares).await.map(|()| left)
             }
         }
     }

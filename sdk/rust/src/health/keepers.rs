@@ -59,7 +59,8 @@ impl Person {
         let is_copied =
             record.keepers.first().is_some_and(|it| confirmed.contains(&it)) && copied.await;
         let stored = if is_copied { Stored::Shares } else { stored };
-        Box::pin(me.protect(std::slice::from_ref(record), &confirmed, stored)).await
+        let readers = Vec::from_iter(wraps.iter().map(|wrap| wrap.recipient_kid.clone()));
+        Box::pin(me.protect(std::slice::from_ref(record), &readers, &confirmed, stored)).await
     }
 
     /// Returns the holders that have confirmed.

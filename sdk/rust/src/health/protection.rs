@@ -34,10 +34,11 @@ impl Person {
         stored == Stored::Version && !tx_id.is_empty() && protected.await.is_ok()
     }
 
-    /// `confirmed` are the holders that have stored their shares. If a record has none to spare, they keep spare shares.
+    /// `confirmed` are the holders that have stored the shares of `readers`. If a record has none to spare, they keep spare shares.
     pub(super) async fn protect(
         &self,
         records: &[Record],
+        readers: &[String],
         confirmed: &[&MspId],
         stored: Stored,
     ) -> Result<(), Error> {
@@ -58,7 +59,9 @@ impl Person {
                 }
             }
         }
-        let send = |(holder, request)| async move { self.vault(holder)?.protect(request).await };
+        let send = |(holder, request)| async move {
+            self.vault(holder)?.protect_for(request, readers.to_vec()).await
+        };
         try_join_all(Vec::from_iter(requests.into_iter().map(send))).await.map(drop)
     }
 }

@@ -70,8 +70,24 @@ impl Vault {
     }
 
     pub(super) async fn chart(&self, kid: &str, step: Step) -> Result<ChartResponse, Error> {
-        let header =
-            header!(self, "Chart", ChartHeader { recipient_kid: kid.to_owned(), step: Some(step) });
+        self.chart_for(kid, step, Vec::new()).await
+    }
+
+    pub(super) async fn chart_for(
+        &self,
+        kid: &str,
+        step: Step,
+        written_for: Vec<String>,
+    ) -> Result<ChartResponse, Error> {
+        let header = header!(
+            self,
+            "Chart",
+            ChartHeader {
+                recipient_kid: kid.to_owned(),
+                step: Some(step),
+                written_for: written_for
+            }
+        );
         let answer = self.ask(self.sign(&header)?, |mut at, it| async move { at.chart(it).await });
         Ok(answer.await.map_err(failed)?.into_inner())
     }

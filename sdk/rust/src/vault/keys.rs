@@ -17,16 +17,25 @@ const UNKNOWN_STEP: &str = "no step is named";
 impl Vault {
     /// Stores this vault's shares of a version that the caller is about to commit; false if the vault is too old for that.
     pub async fn store_pending(&self, keys: PendingKeys) -> Result<bool, Error> {
-        self.unless_too_old(Step::Pending(keys)).await
+        self.unless_too_old(Step::Pending(keys), Vec::new()).await
     }
 
     /// Returns when a write would survive the loss of any one vault. A vault of an older release cannot see to that.
     pub async fn protect(&self, write: Protect) -> Result<(), Error> {
-        self.unless_too_old(Step::Protect(write)).await.map(drop)
+        self.protect_for(write, Vec::new()).await
     }
 
-    async fn unless_too_old(&self, step: Step) -> Result<bool, Error> {
-        match self.chart("", step).await {
+    /// It also fails if a holder has lost the new share of one of these readers, who are named by their key ids.
+    pub(crate) async fn protect_for(
+        &self,
+        write: Protect,
+        readers: Vec<String>,
+    ) -> Result<(), Error> {
+        self.unless_too_old(Step::Protect(write), readers).await.map(drop)
+    }
+
+    async fn unless_too_old(&self, step: Step, readers: Vec<String>) -> Result<bool, Error> {
+        match self.chart_for("", step, readers).await {
             Err(Error::Gateway { status, .. }) if status.message().ends_with(UNKNOWN_STEP) => {
                 Ok(false)
             }

@@ -1,6 +1,7 @@
 //! One event soon after another: a deletion and a write, an outage and a restore, a commit and a loss.
 
 use carecord_proto::carecord::vault::PendingKeys;
+use futures::future::join_all;
 
 use super::*;
 use crate::pending::{commit, keys, uncommitted};
@@ -33,7 +34,7 @@ impl Scene {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_share_that_was_written_after_a_deletion_is_recovered_at_once() {
     let scene = Scene::of(3).await;
     scene.store(&scene.record).await;
@@ -43,7 +44,7 @@ async fn a_share_that_was_written_after_a_deletion_is_recovered_at_once() {
     assert_eq!(scene.recover(2).await, (1, 0));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_restored_vault_waits_for_a_readers_share_whose_spare_is_not_collected_yet() {
     let mut scene = Scene::of(3).await;
     scene.store(&scene.record).await;
@@ -59,7 +60,7 @@ async fn a_restored_vault_waits_for_a_readers_share_whose_spare_is_not_collected
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn what_an_interrupted_grant_left_at_one_vault_is_not_missing() {
     let scene = Scene::of(3).await;
     scene.store(&scene.record).await;
@@ -67,7 +68,7 @@ async fn what_an_interrupted_grant_left_at_one_vault_is_not_missing() {
     assert_eq!(scene.recover(2).await, (0, 0));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn either_of_two_holders_can_be_lost_just_before_the_commit() {
     for lost in [0, 1] {
         let (mut scene, record) = (Scene::of(2).await, uncommitted());

@@ -1,40 +1,35 @@
 //! A hospital whose people talk to its vault.
 
 mod channel;
+pub(crate) mod network;
 mod requests;
 pub(crate) mod running;
+pub(crate) mod starting;
 
 use std::collections::BTreeMap;
-use std::net::SocketAddr;
-use std::path::Path;
+use std::sync::atomic::AtomicU32;
 use std::sync::{Arc, Mutex};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 use bytes::Bytes;
-use carecord_ca::{KeyKind, NodeRole, Organisation, Person as Named, Validity};
+use carecord_ca::{KeyKind, Organisation, Person as Named, Validity};
 use carecord_chaincode::test_util::{MemoryLedger, TestIdentity, Verdict};
 use carecord_channel::Bundle;
-use carecord_comm::vault::maintenance_server::MaintenanceServer;
-use carecord_comm::vault::recovery_server::RecoveryServer;
-use carecord_comm::vault::replication_server::ReplicationServer;
 use carecord_comm::vault::vault_client::VaultClient;
-use carecord_comm::vault::vault_server::VaultServer;
 use carecord_health::ids::{Id, Kid, MspId};
 use carecord_health::keys;
-use carecord_monitoring::Registry;
 use carecord_msp::{Signer, SigningIdentity};
 use carecord_proto::content;
 use carecord_proto::protos::ChaincodeEvent;
 use carecord_sealing::EncryptionKey;
-use carecord_vault::{
-    Committed, Contents, Ledger, Limits, Neighbour, Store, VaultMetrics, VaultService,
-};
+use carecord_vault::{Committed, Ledger, Neighbour, VaultMetrics, VaultService};
 use serde_json::json;
-use tonic::transport::{Channel, Server};
+use tonic::transport::Channel;
 use tonic::{Code, Status};
 
 use channel::bundle;
+use network::Network;
 
 pub(crate) const CHANNEL: &str = "care";
 /// Under this name the vault of a test answers.
@@ -47,7 +42,7 @@ pub(crate) struct Person {
     pub(crate) kid: String,
     pub(crate) encryption: EncryptionKey,
     pub(crate) identity: TestIdentity,
-    signer: Arc<dyn Signer>,
+    pub(crate) signer: Arc<dyn Signer>,
 }
 
 /// What the vault's own peer has committed.
@@ -64,15 +59,20 @@ pub(crate) struct View {
     peer: Arc<Peer>,
     signer: Arc<dyn Signer>,
     neighbours: Mutex<Vec<Neighbour>>,
+    /// What it sees in place of the common state while its peer gets no blocks.
+    frozen: Mutex<Option<Arc<Peer>>>,
 }
 
 /// The hospital.
 pub(crate) struct Ward {
     pub(crate) peer: Arc<Peer>,
     /// The hospital first, then the channel's other organisations.
-    members: Vec<(String, Organisation)>,
+    members: Arc<[(String, Organisation)]>,
     /// Of each member, in the same order.
-    pub(crate) admins: Vec<TestIdentity>,
+    pub(crate) admins: Arc<[TestIdentity]>,
+    pub(crate) network: Network,
+    /// How many addresses it has given out.
+    addresses: AtomicU32,
 }
 
 /// A vault that runs.
@@ -83,8 +83,8 @@ pub(crate) struct Running {
     pub(crate) custodian: EncryptionKey,
     pub(crate) msp_id: String,
     pub(crate) metrics: VaultMetrics,
-    server: tokio::task::JoinHandle<()>,
-    address: SocketAddr,
+    pub(crate) address: String,
+    network: Network,
 }
 
 /// A committed record whose wraps are yet to be stored.
@@ -107,6 +107,38 @@ pub(crate) fn random_id() -> String {
     hex::encode(random::<16>())
 }
 
+impl Peer {
+    fn value(&self, key: &str) -> Option<Vec<u8>> {
+        let key = ("health".to_owned(), key.to_owned());
+        self.health.lock().unwrap().state().get(&key).map(|value| value.value.to_vec())
+    }
+
+    fn copy(&self) -> Arc<Self> {
+        Arc::new(Self {
+            bundle: Mutex::new(self.bundle.lock().unwrap().clone()),
+            health: Mutex::new(self.health.lock().unwrap().clone()),
+            transactions: Mutex::new(self.transactions.lock().unwrap().clone()),
+            height: tokio::sync::watch::Sender::default(),
+            time: Mutex::new(*self.time.lock().unwrap()),
+        })
+    }
+}
+
+impl View {
+    /// A peer that is behind keeps the state that it has now.
+    pub(crate) fn set_behind(&self, is_behind: bool) {
+        *self.frozen.lock().unwrap() = is_behind.then(|| self.peer.copy());
+    }
+
+    pub(crate) fn is_behind(&self) -> bool {
+        self.frozen.lock().unwrap().is_some()
+    }
+
+    fn seen(&self) -> Arc<Peer> {
+        self.frozen.lock().unwrap().clone().unwrap_or_else(|| Arc::clone(&self.peer))
+    }
+}
+
 // === impl Ledger ===
 
 impl Ledger for View {
@@ -115,7 +147,11 @@ impl Ledger for View {
     }
 
     fn valid_transaction(&self, _: &str, tx_id: &str) -> Option<Committed> {
-        self.peer.transactions.lock().unwrap().get(tx_id).cloned()
+        self.seen().transactions.lock().unwrap().get(tx_id).cloned()
+    }
+
+    fn height(&self, _: &str) -> u64 {
+        self.seen().transactions.lock().unwrap().len() as u64
     }
 
     fn heights(&self, _: &str) -> Option<tokio::sync::watch::Receiver<u64>> {
@@ -123,13 +159,12 @@ impl Ledger for View {
     }
 
     fn health_value(&self, _: &str, key: &str) -> Option<Vec<u8>> {
-        let key = ("health".to_owned(), key.to_owned());
-        let health = self.peer.health.lock().unwrap();
-        health.state().get(&key).map(|value| value.value.to_vec())
+        self.seen().value(key)
     }
 
     fn health_range(&self, _: &str, start: &str, end: &str) -> Option<Vec<(String, Vec<u8>)>> {
-        let health = self.peer.health.lock().unwrap();
+        let seen = self.seen();
+        let health = seen.health.lock().unwrap();
         let bounds = [start, end].map(|key| ("health".to_owned(), key.to_owned()));
         let [start, end] = bounds;
         let rows = health.state().range(start..end);
@@ -141,7 +176,7 @@ impl Ledger for View {
     }
 
     fn time(&self, _: &str) -> Option<i64> {
-        *self.peer.time.lock().unwrap()
+        *self.seen().time.lock().unwrap()
     }
 
     fn signer(&self) -> Arc<dyn Signer> {
@@ -166,7 +201,7 @@ impl Ward {
             let domain = format!("{}.test", msp_id.to_lowercase());
             ((*msp_id).to_owned(), Organisation::create(&domain, None, validity()).unwrap())
         });
-        let members: Vec<_> = members.collect();
+        let members: Arc<[_]> = members.collect();
         let orderer = Organisation::create("orderer.test", None, validity()).unwrap();
         let peer = Peer {
             bundle: Mutex::new(Arc::new(bundle(&members, &orderer))),
@@ -178,11 +213,23 @@ impl Ward {
         let admin =
             |(msp_id, _): &(String, Organisation)| TestIdentity::new(msp_id, "hospital-admin");
         let admins = members.iter().map(admin).collect();
-        let ward = Self { peer: Arc::new(peer), members, admins };
-        for admin in &ward.admins {
+        let network = Network::default();
+        let ward = Self { peer: Arc::new(peer), members, admins, network, addresses: 0.into() };
+        for admin in ward.admins.iter() {
             ward.submit(admin, &["identity:RegisterOrg", "hospital"]);
         }
         ward
+    }
+
+    /// The same organisations and the same state, with a future of their own.
+    pub(crate) fn fork(&self) -> Self {
+        Self {
+            peer: self.peer.copy(),
+            members: Arc::clone(&self.members),
+            admins: Arc::clone(&self.admins),
+            network: Network::default(),
+            addresses: 0.into(),
+        }
     }
 
     /// A registered person of this role.
@@ -216,15 +263,17 @@ impl Ward {
 
     /// An organisation's administrator registers the key of its vault as custodian.
     pub(crate) fn register_custodian(&self, vault: &Running) -> String {
-        let admin = self.admins.iter().find(|admin| admin.caller().msp_id == vault.msp_id).unwrap();
-        let id = Id::new(vault.custodian_id()).unwrap();
-        let first = carecord_health::homes::vault_key(
-            &|key: &str| vault.view.health_value(CHANNEL, key),
-            &MspId::new(vault.msp_id.as_str()).unwrap(),
-        );
+        self.register_vault_key(&vault.msp_id, &vault.custodian)
+    }
+
+    pub(crate) fn register_vault_key(&self, msp_id: &str, key: &EncryptionKey) -> String {
+        let admin = self.admins.iter().find(|admin| admin.caller().msp_id == msp_id).unwrap();
+        let msp_id = MspId::new(msp_id).unwrap();
+        let id = keys::custodian_id(&msp_id);
+        let state = |key: &str| self.peer.value(key);
+        let first = carecord_health::homes::vault_key(&state, &msp_id);
         let first = first.map(|it| keys::kid(keys::SUITE_X25519_AES256GCM, &it));
-        let (kid, registration) =
-            registration(admin, &id, vault.custodian.public(), first.as_ref());
+        let (kid, registration) = registration(admin, &id, key.public(), first.as_ref());
         self.submit(admin, &["identity:RegisterCustodian", &registration]);
         kid
     }
@@ -310,6 +359,11 @@ impl Ward {
         self.submit_at(now(), who, args)
     }
 
+    /// The result of a call that is not committed.
+    pub(crate) fn evaluate(&self, who: &TestIdentity, args: &[&str]) -> Bytes {
+        self.peer.health.lock().unwrap().evaluate("health", who, args).payload
+    }
+
     /// Commits a call of another time; answers the transaction.
     pub(crate) fn submit_at(&self, time: i64, who: &TestIdentity, args: &[&str]) -> String {
         let mut health = self.peer.health.lock().unwrap();
@@ -325,84 +379,6 @@ impl Ward {
         let committed = Committed { creator: who.creator().clone(), event };
         self.peer.transactions.lock().unwrap().insert(done.tx_id.clone(), committed);
         done.tx_id
-    }
-
-    /// A vault of this name over the stores in `dir`.
-    pub(crate) async fn vault(&self, name: &str, dir: &Path, limits: Limits) -> Running {
-        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let contents = Contents::open(&dir.join("contents")).unwrap();
-        self.serve(name, listener, contents, dir, limits).await
-    }
-
-    /// A vault with its contents elsewhere.
-    #[cfg(feature = "s3")]
-    pub(crate) async fn vault_over(&self, contents: Contents, dir: &Path) -> Running {
-        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let name = carecord_proto::vault_name(MSP, &listener.local_addr().unwrap().to_string());
-        self.serve(&name, listener, contents, dir, Limits::default()).await
-    }
-
-    /// The vault of a member, named after the address where it answers.
-    pub(crate) async fn vault_of(&self, msp_id: &str, dir: &Path) -> Running {
-        self.named_vault(msp_id, dir, Limits::default()).await
-    }
-
-    /// The hospital's own, named so.
-    pub(crate) async fn vault_with(&self, dir: &Path, limits: Limits) -> Running {
-        self.named_vault(MSP, dir, limits).await
-    }
-
-    async fn named_vault(&self, msp_id: &str, dir: &Path, limits: Limits) -> Running {
-        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let name = carecord_proto::vault_name(msp_id, &listener.local_addr().unwrap().to_string());
-        let contents = Contents::open(&dir.join("contents")).unwrap();
-        self.serve(&name, listener, contents, dir, limits).await
-    }
-
-    /// A peer's identity of a member.
-    fn peer_of(&self, msp_id: &str) -> Arc<dyn Signer> {
-        let (_, member) = self.members.iter().find(|(id, _)| id == msp_id).unwrap();
-        let issued = member.node("peer", NodeRole::Peer, validity()).unwrap();
-        let (certificate, key) = (issued.certificate_pem.as_bytes(), issued.key_pem.as_bytes());
-        Arc::new(SigningIdentity::from_pem(msp_id, certificate, key).unwrap())
-    }
-
-    async fn serve(
-        &self,
-        name: &str,
-        listener: tokio::net::TcpListener,
-        contents: Contents,
-        dir: &Path,
-        limits: Limits,
-    ) -> Running {
-        let store = open(&dir.join("wraps")).await;
-        let msp_id = name.split('@').next().unwrap().to_owned();
-        let signer = self.peer_of(&msp_id);
-        let peer = Arc::clone(&self.peer);
-        let view = Arc::new(View { peer, signer, neighbours: Mutex::default() });
-        let custodian = carecord_vault::custodian_key(&dir.join("custodian.key")).unwrap();
-        let metrics = VaultMetrics::new(&Registry::new());
-        let service = VaultService::new(
-            name,
-            view.clone(),
-            contents,
-            store,
-            custodian.clone(),
-            limits,
-            metrics.clone(),
-        );
-        let address = listener.local_addr().unwrap();
-        let connections = tokio_stream::wrappers::TcpListenerStream::new(listener);
-        let router = Server::builder()
-            .add_service(ReplicationServer::new(service.clone()))
-            .add_service(RecoveryServer::new(service.clone()))
-            .add_service(MaintenanceServer::new(service.clone()))
-            .add_service(VaultServer::new(service.clone()).max_decoding_message_size(64 << 20));
-        let server = tokio::spawn(async move {
-            router.serve_with_incoming(connections).await.unwrap();
-        });
-        let client = connected(address).await;
-        Running { service, client, view, custodian, msp_id, metrics, server, address }
     }
 }
 
@@ -421,24 +397,6 @@ fn registration(
     let registration = json!({"kid": kid, "suite": suite, "key": STANDARD.encode(key), "seq": seq,
         "previous": first, "signature": signature});
     (kid.to_string(), registration.to_string())
-}
-
-async fn connected(address: SocketAddr) -> VaultClient<Channel> {
-    let endpoint = Channel::from_shared(format!("http://{address}")).unwrap();
-    VaultClient::new(endpoint.connect().await.unwrap())
-}
-
-/// Connections of a vault that was stopped have tasks of their own, which let go of its stores a moment later.
-pub(crate) async fn open(path: &Path) -> Store {
-    let mut opened = Store::open(path, now());
-    for _ in 0..100 {
-        if opened.is_ok() {
-            break;
-        }
-        tokio::time::sleep(std::time::Duration::from_millis(100)).await;
-        opened = Store::open(path, now());
-    }
-    opened.unwrap()
 }
 
 /// The answer is this code of ours under this status.

@@ -10,7 +10,7 @@ use prost::Message;
 use super::{Added, CHANNEL, Person, VAULT, nonce, now, random};
 
 impl Person {
-    pub(super) fn sign(&self, header: &impl Message) -> SignedRequest {
+    pub(crate) fn sign(&self, header: &impl Message) -> SignedRequest {
         let request = header.encode_to_vec();
         let signature = self.signer.sign(&request).unwrap().into();
         SignedRequest { request: request.into(), signature }

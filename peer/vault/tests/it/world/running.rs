@@ -13,29 +13,37 @@ use carecord_proto::carecord::vault::{
 };
 use carecord_proto::content;
 use carecord_vault::Neighbour;
+use futures::StreamExt;
 use prost::Message;
 use tonic::Status;
 use tonic::transport::Channel;
 
-use super::{CHANNEL, Person, Running, VAULT, View, connected, nonce, now, random_id};
+use super::{CHANNEL, Person, Running, VAULT, View, nonce, now, random_id};
 
 // === impl Running ===
 
 impl Running {
-    /// Lets it look for all its neighbours at `address`.
-    pub(crate) fn misdirect(&self, address: std::net::SocketAddr) {
-        let endpoint = Channel::from_shared(format!("http://{address}")).unwrap();
+    /// Lets it look for all its neighbours where connections are taken and nothing is said.
+    pub(crate) fn misdirect(&self) {
+        const SILENT: &str = "silent:7051";
+        let connections = self.network.listen(SILENT);
+        tokio::spawn(connections.collect::<Vec<_>>());
+        self.network.set_silent(SILENT, true);
         for neighbour in self.view.neighbours.lock().unwrap().iter_mut() {
-            neighbour.connection = endpoint.connect_lazy();
+            neighbour.connection = self.network.connect(None, SILENT);
         }
     }
 
     /// Gives it a further neighbour, which is a member of the channel and cannot be reached.
     pub(crate) fn miss(&self, msp_id: &str) {
-        // Nothing can listen on port 0.
-        let connection = Channel::from_static("http://127.0.0.1:0").connect_lazy();
+        self.meet(msp_id, "nowhere:7051");
+    }
+
+    /// Gives it a further neighbour.
+    pub(crate) fn meet(&self, msp_id: &str, address: &str) {
+        let connection = self.network.connect(Some(&self.address), address);
         let neighbour =
-            Neighbour { msp_id: msp_id.to_owned(), address: "127.0.0.1:0".to_owned(), connection };
+            Neighbour { msp_id: msp_id.to_owned(), address: address.to_owned(), connection };
         self.view.neighbours.lock().unwrap().push(neighbour);
     }
 
@@ -46,7 +54,7 @@ impl Running {
             identity: by.view.signer.serialized(),
             records: vec![record],
             timestamp: now(),
-            vault: carecord_proto::vault_name(&self.msp_id, &self.address.to_string()),
+            vault: carecord_proto::vault_name(&self.msp_id, &self.address),
             nonce: nonce(),
             call: "Compare".to_owned(),
             ..CompareHeader::default()
@@ -144,10 +152,8 @@ impl Running {
 
     /// Ends it, so that its stores can be opened again.
     pub(crate) async fn stop(self) {
-        let Self { service, client, server, view, .. } = self;
-        drop((service, client, view));
-        server.abort();
-        let _ = server.await;
+        self.network.close(&self.address);
+        tokio::task::yield_now().await;
     }
 
     /// Another vault's signed header of a copy, for version 1 of a record.
@@ -160,7 +166,7 @@ impl Running {
             timestamp: now(),
             record_id: record.to_owned(),
             version: 1,
-            vault: carecord_proto::vault_name(&self.msp_id, &self.address.to_string()),
+            vault: carecord_proto::vault_name(&self.msp_id, &self.address),
             nonce: nonce(),
             nanos: 0,
             call: "Put".to_owned(),
@@ -172,9 +178,8 @@ impl Running {
 
     /// It as the SDK calls it for a person.
     pub(crate) async fn sdk(&self, by: &Person) -> carecord_sdk::vault::Vault {
-        let endpoint = Channel::from_shared(format!("http://{}", self.address)).unwrap();
-        let channel = endpoint.connect().await.unwrap();
-        let at = carecord_sdk::vault::PeerAt { channel, address: self.address.to_string() };
+        let channel = self.network.connect(None, &self.address);
+        let at = carecord_sdk::vault::PeerAt { channel, address: self.address.clone() };
         carecord_sdk::vault::Vault::new(&at, &self.msp_id, CHANNEL, Arc::clone(&by.signer))
     }
 
@@ -185,20 +190,16 @@ impl Running {
 
     /// Another connection to it.
     pub(crate) async fn connect_anew(&self) -> VaultClient<Channel> {
-        connected(self.address).await
+        VaultClient::new(self.network.connect(None, &self.address))
     }
 }
 
 /// Each of these vaults knows the others.
 pub(crate) async fn acquaint(vaults: &[&Running]) {
     for one in vaults {
-        let mut neighbours = Vec::new();
+        one.view.neighbours.lock().unwrap().clear();
         for other in vaults.iter().filter(|other| other.address != one.address) {
-            let address = other.address.to_string();
-            let endpoint = Channel::from_shared(format!("http://{address}")).unwrap();
-            let (msp_id, connection) = (other.msp_id.clone(), endpoint.connect_lazy());
-            neighbours.push(Neighbour { msp_id, address, connection });
+            one.meet(&other.msp_id, &other.address);
         }
-        *one.view.neighbours.lock().unwrap() = neighbours;
     }
 }
