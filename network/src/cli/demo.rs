@@ -78,6 +78,7 @@ impl Demo {
             if self.topology.is_none() && (self.home_channels || !is_kept) {
                 bringup::init_demo(&dir, quiet)?;
             }
+            let turn = bringup::take_turn(&dir, output).await?;
             if ours {
                 bring_up(&dir, self.topology.as_deref(), Duration::from_secs(self.timeout), quiet)
                     .await?;
@@ -86,6 +87,7 @@ impl Demo {
                 progress.progress("registering people, a circle and a records office");
                 Box::pin(establish(&dir, run_silently, quiet)).await?;
             }
+            drop(turn);
             progress.progress("storing, sharing and opening records");
             let session = Session::open(dir.root())?;
             let channel = session.file().channel(None)?.name.clone();

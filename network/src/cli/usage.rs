@@ -1,5 +1,6 @@
 //! Reads the command line, and makes the parser's messages fit this program.
 
+pub(super) mod hints;
 mod tips;
 
 use std::ffi::OsString;

@@ -30,6 +30,7 @@ pub(crate) mod scrape;
 mod start;
 mod status;
 mod stop;
+mod turn;
 pub(crate) mod unfinished;
 
 pub use crate::clock::now_unix_s;
@@ -55,4 +56,5 @@ pub use retire::retire;
 pub use start::{start, start_node, waiting};
 pub use status::{NodeStatus, Status, status};
 pub use stop::{stop, stop_nodes};
+pub(crate) use turn::{Turn, take_turn};
 pub(crate) use unfinished::refuse_old_folder;

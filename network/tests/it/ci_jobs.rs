@@ -190,6 +190,37 @@ fn of_two_jobs_on_the_same_ports_each_has_all_its_nodes_or_names_the_address() {
 }
 
 #[test]
+fn commands_on_one_directory_take_turns() {
+    let network = small_network(two_ports());
+    network.run("network init --topology topology.toml");
+    let outcomes = std::thread::scope(|scope| {
+        let starts = [(); 3].map(|()| scope.spawn(|| network.attempt("network up --detach")));
+        starts.map(|start| start.join().unwrap())
+    });
+    let refusals = Vec::from_iter(outcomes.into_iter().filter_map(Result::err));
+    assert_eq!(refusals.len(), 2, "{refusals:?}");
+    assert!(refusals.iter().all(|said| said.contains("already running")), "{refusals:?}");
+    assert_eq!(processes(&network).len(), 2);
+
+    network.run("network down");
+    let mut start = command(&network, "network up --detach").spawn().unwrap();
+    while processes(&network).is_empty() && start.try_wait().unwrap().is_none() {
+        std::thread::yield_now();
+    }
+    assert_eq!(network.run("network remove")["stopped"], 2);
+    assert!(start.wait().unwrap().success());
+    assert_all_end(&network);
+}
+
+#[test]
+fn a_hint_names_the_directory_that_the_command_was_given() {
+    let network = small_network(two_ports());
+    network.run(&format!("{UP} --detach"));
+    let said = network.attempt(&format!("network up --dir {}", network.dir())).unwrap_err();
+    assert!(said.contains(&format!("`carecord network down --dir {}`", network.dir())), "{said}");
+}
+
+#[test]
 fn remove_stops_and_deletes_a_network_and_nothing_else() {
     let network = small_network(two_ports());
     fs::create_dir(network.dir()).unwrap();

@@ -13,7 +13,7 @@ use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::consortium::portals::Home;
 use crate::error::{Failure, Outcome};
-use crate::host::bringup::init_demo;
+use crate::host::bringup::{Turn, init_demo, take_turn};
 use crate::output::{Output, shell_word, table};
 use crate::state::NetworkDir;
 use crate::tools::demo::portal::{add_portal, establish};
@@ -22,7 +22,7 @@ use crate::tools::demo::portal::{add_portal, establish};
 pub(in crate::cli) struct Demo {
     #[command(flatten)]
     folder: Folder,
-    /// Seconds to wait at each step of the start, such as for the nodes or the chaincodes.
+    /// Seconds to wait for each of: the nodes, the channels and the chaincodes. It does not limit the whole command.
     #[arg(long, default_value_t = 60, value_name = "SECONDS")]
     timeout: u64,
 }
@@ -30,8 +30,12 @@ pub(in crate::cli) struct Demo {
 impl Demo {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let dir = self.dir()?;
-        let portal = self.start(&dir, output).await?;
-        portal.start()?;
+        let _turn = Self::create(&dir, output).await?;
+        let started = async {
+            let portal = self.start(&dir, output).await?;
+            portal.start().map(|()| portal)
+        };
+        let portal = Box::pin(started).await.inspect_err(|_| tell_how_to_resume(&dir, output))?;
 
         let file = dir.read()?;
         let mut users = Vec::new();
@@ -70,15 +74,30 @@ impl Demo {
             .hint("choose a new directory with --dir"))
     }
 
-    /// Creates or resumes the network, and returns its portal, which the caller starts.
+    /// Creates the network unless it exists. The caller keeps the turn until it has started everything.
+    pub(in crate::cli) async fn create(dir: &NetworkDir, output: Output) -> Outcome<Turn> {
+        init_demo(dir, Output::silent())?;
+        take_turn(dir, output).await
+    }
+
+    /// Starts or resumes the network, and returns its portal, which the caller starts.
     pub(in crate::cli) async fn start(&self, dir: &NetworkDir, output: Output) -> Outcome<Home> {
         let progress = output.step("network");
-        init_demo(dir, Output::silent())?;
         bring_up(dir, None, Duration::from_secs(self.timeout), Output::silent()).await?;
         for_applications(dir, output);
         progress.done("three orderers and four peers");
         Box::pin(establish(dir, run_silently, output)).await?;
         add_portal(dir)
+    }
+}
+
+/// A start that fails leaves its nodes running. Programs read one JSON failure from standard error, and nothing else.
+pub(in crate::cli) fn tell_how_to_resume(dir: &NetworkDir, output: Output) {
+    if dir.has_network() && !output.is_json() {
+        let stop = command(dir, "network down");
+        output.warning(&format!(
+            "Run the same command again to resume, or stop the nodes with: {stop}"
+        ));
     }
 }
 

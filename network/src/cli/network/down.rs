@@ -22,8 +22,9 @@ pub(in crate::cli) struct Down {
 // === impl Down ===
 
 impl Down {
-    pub(super) fn run(self, output: Output) -> Outcome<()> {
+    pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let dir = NetworkDir::new(&self.folder.dir)?;
+        let _turn = bringup::take_turn(&dir, output).await?;
         let stopped = if self.nodes.is_empty() {
             crate::consortium::shutdown::stop_with_services(&dir)?
         } else {

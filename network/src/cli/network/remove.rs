@@ -7,7 +7,7 @@ use crate::base::plural::counted;
 use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::error::Outcome;
-use crate::host::bringup::unfinished;
+use crate::host::bringup::{take_turn, unfinished};
 use crate::output::Output;
 use crate::state::NetworkDir;
 
@@ -20,8 +20,9 @@ pub(in crate::cli) struct Remove {
 }
 
 impl Remove {
-    pub(super) fn run(self, output: Output) -> Outcome<()> {
+    pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let dir = NetworkDir::new(&self.folder.dir)?;
+        let _turn = take_turn(&dir, output).await?;
         // A job's last step also runs when the job has failed before it created the network.
         if !dir.root().exists() {
             let value = json!({"schema": SCHEMA, "dir": dir.root(), "stopped": 0});

@@ -46,13 +46,13 @@ pub(in crate::cli) struct Up {
     /// Run a CA for each organisation. Also works for a network that was created without CAs.
     #[arg(long, env = "CARECORD_CA")]
     ca: bool,
-    /// Move nodes whose ports are in use to free ports, and update their channels.
+    /// Move nodes whose ports are in use to free ports, and update their channels. Portals keep their ports.
     #[arg(long)]
     move_ports: bool,
     /// Run in the background: return once the network is up, instead of waiting for Ctrl-C.
     #[arg(long)]
     detach: bool,
-    /// Seconds to wait at each step of the start, such as for the nodes, the chaincodes, or the vault of a restored host.
+    /// Seconds to wait for each of: the nodes, the channels, the chaincodes, and the vault of a restored host. It does not limit the whole command.
     #[arg(long, default_value_t = 60, value_name = "SECONDS")]
     timeout: u64,
 }
@@ -84,6 +84,7 @@ impl Up {
             output.note("Ctrl-C stops the network; its data stays.");
             interrupt.await?;
         }
+        let _turn = bringup::take_turn(&dir, output).await?;
         if dir.has_network() {
             let step = output.step("stop");
             step.done(&format!("{} nodes", crate::consortium::shutdown::stop_with_services(&dir)?));
@@ -98,7 +99,16 @@ impl Up {
     async fn start(&self, dir: &NetworkDir, output: Output) -> Outcome<Run> {
         let begun = Instant::now();
         let patience = Duration::from_secs(self.timeout);
-        let mut file = self.with_cas(dir, self.prepare(dir, output)?, output)?;
+        self.create(dir, output)?;
+        let _turn = bringup::take_turn(dir, output).await?;
+        let mut file = dir.read()?;
+        if self.demo {
+            Home::add((dir, &file), DEMO_PORTAL, &file.channel(None)?.name, None)?;
+        }
+        // A topology that wants CAs has had them since the network was made.
+        if self.ca {
+            file = bringup::add_cas(dir, file, output)?;
+        }
         if file.is_host() {
             return self.host(dir, &file, output).await.map(|()| Run::default());
         }
@@ -189,21 +199,10 @@ impl Up {
         Ok(moved)
     }
 
-    fn with_cas(
-        &self,
-        dir: &NetworkDir,
-        file: NetworkFile,
-        output: Output,
-    ) -> Outcome<NetworkFile> {
-        // A topology that wants CAs has them since the network was made.
-        if self.ca { bringup::add_cas(dir, file, output) } else { Ok(file) }
-    }
-
-    /// The network of the folder; a new one only for somebody who says what it is to be, since a folder without a
-    /// network may as well be a mistyped one.
-    fn prepare(&self, dir: &NetworkDir, output: Output) -> Outcome<NetworkFile> {
+    /// Creates a network only if an option says what it is to be, because a directory without one may be a mistyped one.
+    fn create(&self, dir: &NetworkDir, output: Output) -> Outcome<()> {
         if !self.demo && !self.test_network && self.topology.is_none() {
-            return dir.read();
+            return Ok(());
         }
         let (topology, text) = match self.test_network {
             true => Topology::test_network()?,
@@ -226,11 +225,7 @@ impl Up {
             let file = bringup::init(dir, &topology, &text, output)?;
             output.note(&format!("{} is a new network in {}", file.name, dir.root().display()));
         }
-        let file = dir.read()?;
-        if self.demo {
-            Home::add((dir, &file), DEMO_PORTAL, &file.channel(None)?.name, None)?;
-        }
-        Ok(file)
+        Ok(())
     }
 }
 
@@ -315,14 +310,12 @@ fn after_failure(failure: &Failure, dir: &NetworkDir, file: &NetworkFile, output
     if failure.code() == Code::LedgerDamaged.text() {
         with_portals(dir, output);
     }
-    tell_running(file, output);
-}
-
-fn tell_running(file: &NetworkFile, output: Output) {
-    let (all, waiting) = (file.nodes.len(), bringup::waiting(file).len());
+    let all = file.nodes.len();
+    let waiting = bringup::waiting(file).len();
     if waiting < all {
+        let root = shell_word(dir.root());
         output.note(&format!(
-            "{} of {all} nodes are still running. `carecord network up` resumes from here, and `carecord network down` stops them",
+            "{} of {all} nodes are still running. `carecord network up --dir {root}` resumes from here, and `carecord network down --dir {root}` stops them",
             all - waiting
         ));
     }
@@ -347,7 +340,8 @@ fn with_portals(dir: &NetworkDir, output: Output) -> Vec<String> {
     let started = |home: &Home| match home.start().and_then(|()| home.config()) {
         Ok(config) => Some(config.url()),
         Err(failure) => {
-            output.note(&format!("the portal of {} is not running: {failure}", home.organisation));
+            output
+                .warning(&format!("the portal of {} is not running: {failure}", home.organisation));
             None
         }
     };
@@ -416,7 +410,7 @@ fn next_steps(dir: &NetworkDir, file: &NetworkFile) -> [String; 2] {
         Some(patient) => {
             let name = file.full_name(patient);
             [
-                format!("carecord identity register --dir {root} {name}   (if not yet registered)"),
+                format!("carecord identity register --dir {root} {name}"),
                 format!("carecord record add --dir {root} --as {name} FILE"),
             ]
         }

@@ -7,7 +7,7 @@ use serde_json::json;
 use crate::base::demo_network::files;
 use crate::cli::demo::interrupted;
 use crate::cli::interrupt::wait_for_interrupt_or_hangup;
-use crate::cli::network::demo::{self, command};
+use crate::cli::network::demo::{self, command, tell_how_to_resume};
 use crate::cli::run_silently;
 use crate::consortium::portals::Home;
 use crate::error::Outcome;
@@ -31,18 +31,12 @@ impl Demo {
             interrupt = wait_for_interrupt_or_hangup() => interrupt.and_then(|()| Err(interrupted())),
             home = Box::pin(self.start(&dir, output)) => home,
         };
-        let home = started.inspect_err(|_| {
-            if dir.has_network() {
-                let stop = command(&dir, "network down");
-                output.note(&format!(
-                    "Run the same command again to resume, or stop the nodes with: {stop}"
-                ));
-            }
-        })?;
+        let home = started.inspect_err(|_| tell_how_to_resume(&dir, output))?;
         show_address(&dir, &home, output)
     }
 
     async fn start(&self, dir: &NetworkDir, output: Output) -> Outcome<Home> {
+        let _turn = demo::Demo::create(dir, output).await?;
         let home = self.network.start(dir, output).await?;
         fill(dir, &home, run_silently, output).await?;
         home.start().map(|()| home)
