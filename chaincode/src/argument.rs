@@ -200,7 +200,7 @@ impl<T: Serialize + Schema> Reply for T {
 
 /// Declares a JSON object that contracts take, store or answer: a struct, its serde form and its schema in one place.
 ///
-/// Unknown fields are refused; a field of type `Option` may be left out, and is `null` in an answer. The documentation of struct and
+/// Unknown fields are refused, except by [`crate::parse_result`]. A field of type `Option` may be left out, and is `null` in an answer. The documentation of struct and
 /// fields stands in the schema, and a number's unit is taken from it.
 #[macro_export]
 macro_rules! json_object {

@@ -17,6 +17,7 @@ mod error;
 pub mod key;
 mod metadata;
 mod response;
+mod result;
 #[doc(hidden)]
 pub mod schema;
 mod stub;
@@ -33,6 +34,9 @@ pub use dispatch::{Contracts, Dispatch, Interceptor};
 pub use error::{Class, ContractError, ErrorCode, codes};
 pub use metadata::{Glossary, METADATA_FUNCTION};
 pub use response::Response;
+pub use result::parse_result;
+#[doc(hidden)]
+pub use result::{OpenVocabulary, open_word, untagged_object};
 pub use stub::{KeyModification, KeyValue, QueryPage, Stub, StubError, Timestamp};
 
 #[doc(hidden)]

@@ -71,7 +71,5 @@ fn owned(args: &[&str]) -> Vec<String> {
 
 fn read<T: DeserializeOwned>(answer: Result<bytes::Bytes, carecord_sdk::Error>) -> Outcome<T> {
     let answer = answer.map_err(|error| from_sdk(&error))?;
-    // A function without a result returns no bytes.
-    let json: &[u8] = if answer.is_empty() { b"null" } else { &answer };
-    serde_json::from_slice(json).map_err(|error| Failure::new(Code::Argument, error))
+    carecord_health::parse_result(&answer).map_err(|error| Failure::new(Code::Argument, error))
 }

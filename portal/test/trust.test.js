@@ -11,6 +11,7 @@ import { registration } from "../../sdk/javascript/src/health/registration.js";
 import { all, base64, hex, Portal, spkiOf, textOf, utf8 } from "../../sdk/javascript/src/index.js";
 import { fromFolder } from "../../sdk/javascript/src/node/index.js";
 import { network, personOf, signUp } from "../../sdk/javascript/test/network.js";
+import { auditedLog, ownLog } from "../web/app/log-reading.js";
 import { behind, editing, peerOf } from "./relay.js";
 
 const net = await network("doctor-a", "doctor-b", "researcher");
@@ -77,6 +78,35 @@ test("the audit log can fall back to an older function if only one of the two pe
     const { contracts } = await behind(patient, portal.transport, "audit:ListMineLatest", older);
     await assert.rejects(contracts.audit.listMineLatest("", 10), { code: "CR-CC-001" });
   }
+});
+
+test("the log reads the same if a peer cannot decode its entries", async () => {
+  const older = () => Promise.reject(new CarecordError("CR-CC-001", "no such function"));
+  const withOlderPeer = await behind(patient, portal.transport, "audit:ListActions", older);
+  for (const order of ["oldestFirst", "newestFirst"]) {
+    const decoded = await all(ownLog(patient, order));
+    assert.ok(decoded.some((it) => it.kind === "open" && it.actor === doctor.id));
+    assert.deepEqual(await all(ownLog(withOlderPeer, order)), decoded);
+  }
+  const vectors = JSON.parse(
+    readFileSync(new URL("../../chaincode/health/tests/vectors/actions.json", import.meta.url)),
+  );
+  const [items, actions] = ["entry", "action"].map((side) =>
+    vectors.cases.map((it) => ({ ...vectors[side], ...it[side] })),
+  );
+  const audit = { listActionsForAuditor: older, listForAuditor: async () => ({ items, next: "" }) };
+  assert.deepEqual(await all(auditedLog({ contracts: { audit } }, "")), actions);
+});
+
+test("a later release's field and kind of action reach the client", async () => {
+  const later = json((page) => ({
+    ...page,
+    more: 1,
+    items: page.items.map((it) => ({ ...it, kind: "later", more: 1 })),
+  }));
+  const signed = editing(later, (org) => peerOf(net.dir, org));
+  const log = await all(ownLog(await behind(patient, portal.transport, "audit:ListActions", signed)));
+  assert.ok(showsDoctor(log) && log.every((it) => it.kind === "later"));
 });
 
 test("an earlier answer with genuine signatures is refused", async () => {

@@ -17,8 +17,26 @@ pub(crate) fn files(contracts: &[Contract]) -> Files {
         let text = format!("//! {purpose}\n\n{IMPORTS}{constructors}");
         files.insert(format!("calls/{name}.rs").into(), text);
     }
-    files.insert("calls/mod.rs".into(), index);
+    files.insert("calls/mod.rs".into(), index + &result_table(contracts));
     files
+}
+
+/// For the SDK's test that every result can grow.
+fn result_table(contracts: &[Contract]) -> String {
+    let mut rows = String::new();
+    for Function { name, result, .. } in contracts.iter().flat_map(|contract| &contract.functions) {
+        rows += &format!("        ({name:?}, reread::<{result}>),\n");
+    }
+    format!(
+        "
+#[cfg(test)]
+pub(super) const RESULTS: &[(&str, super::results::Reread)] = {{
+    use super::{{model, results::reread}};
+    &[
+{rows}    ]
+}};
+"
+    )
 }
 
 fn constructor(function: &Function) -> String {

@@ -5,6 +5,7 @@
 //!
 //! Patients read what concerns them, everybody else what they did themselves, auditors what a [`Mandate`] names.
 
+mod action;
 pub(crate) mod keys;
 mod log;
 pub(crate) mod mandate;
@@ -17,14 +18,14 @@ use serde_json::{Value, json};
 use crate::{
     error::ABSENT,
     ids::{Id, MspId},
-    keys::is_office,
     office::Ground,
     page::Page,
     person,
     vocabulary::{Decision, Purpose},
 };
 
-use log::Order;
+pub use action::{Kind, LoggedAction};
+pub use log::Order;
 pub(crate) use mandate::end_all as end_mandates;
 pub use mandate::{Mandate, NewMandate, SECONDS_MAX as MANDATE_SECONDS_MAX};
 pub use steps::Step;
@@ -57,7 +58,7 @@ pub enum Act {
     Grant,
     /// `consent:Revoke`.
     Revoke,
-    /// `consent:Amend`, or one of the steps that [`Entry::step`] names.
+    /// `consent:Amend`, or a [`Step`]. [`LoggedAction`] tells them apart.
     Amend,
     /// `consent:Refer`.
     Refer,
@@ -178,38 +179,37 @@ impl Entry {
 
     /// What was done, if [`Act`] has no word for it. The entry's only grant is then no real one.
     pub fn step(&self) -> Option<Step> {
-        self.grants.first().filter(|_| self.act == Act::Amend).and_then(Step::from_marker)
+        if let Kind::Step(step) = Kind::of(self) { Some(step) } else { None }
     }
 
     /// Whether it tells of a look through the cards of a patient's records, and of no one record.
     pub fn is_of_list(&self) -> bool {
-        self.act == Act::Open && self.patient.as_ref() == Some(&self.object)
+        Kind::of(self) == Kind::List
     }
 
     /// Whether it tells that all of a person's access was ended. Its object is then that person, and its grant the denial.
     pub fn is_ending(&self) -> bool {
-        self.act == Act::Revoke && !self.grants.is_empty()
+        Kind::of(self) == Kind::EndAccess
     }
 
     /// Whether it tells that a hospital withdrew a misfiled record, which the patient cannot open any more.
     pub fn is_withdrawal(&self) -> bool {
-        self.act == Act::Retract && self.purpose == Some(Purpose::Operations)
+        Kind::of(self) == Kind::Withdraw
     }
 
     /// Whether a record's key was fetched to pass it on. Every reading has a purpose.
     pub fn is_key_passing(&self) -> bool {
-        self.act == Act::Open && self.purpose.is_none()
+        Kind::of(self) == Kind::PassKey
     }
 
     /// The stated ground, if a records officer signed a request or opened a record under one.
     pub fn ground(&self) -> Option<Ground> {
-        self.on_behalf_of.as_ref().filter(|it| is_office(it))?;
-        Ground::ALL.iter().copied().find(|it| it.purpose() == self.purpose)
+        LoggedAction::from(self).ground
     }
 
     /// Whether it says that a review found an emergency access unjustified. The decision of a review is its verdict.
     pub fn is_unjustified(&self) -> bool {
-        self.act == Act::Review && self.decision == Decision::Deny
+        LoggedAction::from(self).is_unjustified
     }
 
     /// What a person may know of it: to whom an access was denied does not learn whose the record is, or whether there is one.
@@ -280,6 +280,29 @@ pub(crate) fn list_for_auditor(
         (None, Some(org)) => log::list(context, "o", org.as_str(), &after, limit),
         (None, None) => Err(ABSENT.because("the mandate names no trail")),
     }
+}
+
+pub(crate) fn list_actions(
+    context: &mut Context<'_>,
+    order: Order,
+    after: String,
+    limit: u32,
+) -> Result<Page<LoggedAction>, ContractError> {
+    let patient = person::caller(context)?;
+    log::of_patient(context, &patient.id, &after, limit, order).map(decoded)
+}
+
+pub(crate) fn list_actions_for_auditor(
+    context: &mut Context<'_>,
+    mandate: Id,
+    after: String,
+    limit: u32,
+) -> Result<Page<LoggedAction>, ContractError> {
+    list_for_auditor(context, mandate, after, limit).map(decoded)
+}
+
+fn decoded(page: Page<Entry>) -> Page<LoggedAction> {
+    Page { items: page.items.iter().map(LoggedAction::from).collect(), next: page.next }
 }
 
 pub(crate) fn get(context: &mut Context<'_>, tx: TxId, object: Id) -> Result<Entry, ContractError> {

@@ -63,6 +63,7 @@ pub mod vocabulary;
 
 use carecord_chaincode::Contracts;
 
+pub use carecord_chaincode::parse_result;
 pub use vocabulary::NAME;
 
 /// The chaincode, ready to be run by a peer.

@@ -3,21 +3,55 @@
 /// The name under which the chaincode is defined on a channel.
 pub const NAME: &str = "health";
 
-/// Declares a closed list of words; contracts with words of their own use it too.
+/// Declares a list of words; contracts with words of their own use it too.
+///
+/// A closed list never changes after its release. Later releases may add to an `open` one, whose unknown words a client reads
+/// as `Unknown`. No argument and no stored value can have that word.
 macro_rules! vocabulary {
+    ($(#[$outer:meta])* open $name:ident { $($(#[$inner:meta])* $variant:ident = $text:literal),* $(,)? }) => {
+        $(#[$outer])*
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize)]
+        #[non_exhaustive]
+        pub enum $name {
+            $($(#[$inner])* #[serde(rename = $text)] $variant,)*
+            /// A word of a later release.
+            #[serde(rename = "unknown")]
+            Unknown,
+        }
+
+        impl carecord_chaincode::OpenVocabulary for $name {
+            const WORDS: &'static [&'static str] = &[$($text),*];
+            const UNKNOWN: Self = Self::Unknown;
+
+            fn known(word: &str) -> Option<Self> {
+                Self::parse_word(word)
+            }
+        }
+
+        impl<'de> serde::Deserialize<'de> for $name {
+            fn deserialize<D: serde::Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+                carecord_chaincode::open_word(from)
+            }
+        }
+
+        $crate::vocabulary::vocabulary!(@words $name { $($variant = $text),* } Unknown);
+    };
     ($(#[$outer:meta])* $name:ident { $($(#[$inner:meta])* $variant:ident = $text:literal),* $(,)? }) => {
         $(#[$outer])*
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash,
                  serde::Serialize, serde::Deserialize)]
         pub enum $name { $($(#[$inner])* #[serde(rename = $text)] $variant),* }
 
+        $crate::vocabulary::vocabulary!(@words $name { $($variant = $text),* });
+    };
+    (@words $name:ident { $($variant:ident = $text:literal),* } $($unknown:ident)?) => {
         impl $name {
             /// Every word of the list.
             pub const ALL: &[Self] = &[$(Self::$variant),*];
 
             /// The word as it is written.
             pub const fn as_str(self) -> &'static str {
-                match self { $(Self::$variant => $text),* }
+                match self { $(Self::$variant => $text,)* $(Self::$unknown => "unknown")? }
             }
 
             /// The word with this spelling.

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use carecord_client::chain::{self, Range};
 use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
-use carecord_health::audit::{self, Act, Entry, Step};
+use carecord_health::audit::{self, Act, Entry, Kind, LoggedAction, Step};
 use carecord_health::ids::Id;
 use carecord_health::vocabulary::Decision;
 use carecord_proto::protos::TxValidationCode;
@@ -75,15 +75,14 @@ fn entries(envelope: &Bytes) -> Option<Vec<Entry>> {
     let set = TxRwSet::from_bytes(&opened.action.results).ok()?;
     let health = set.namespaces.iter().find(|it| it.namespace == carecord_health::NAME)?;
     let written = health.kv.writes.iter().filter(|it| audit::is_entry(&it.key));
-    Some(written.filter_map(|it| serde_json::from_slice(&it.value).ok()).collect())
+    Some(written.filter_map(|it| carecord_health::parse_result(&it.value).ok()).collect())
 }
 
 fn news_of(entry: Entry) -> Option<(Id, News)> {
-    let news = match entry.act {
-        Act::Add | Act::AddVersion | Act::Request => News::Ordinary,
-        Act::BreakGlass => News::Emergency,
+    let news = match LoggedAction::from(&entry).kind {
+        Kind::Act(Act::Add | Act::AddVersion | Act::Request) => News::Ordinary,
         // A patient has only 72 hours to veto a key recovery, so no daily limit on ordinary news may delay this.
-        _ if entry.step() == Some(Step::StartRecovery) => News::Emergency,
+        Kind::Act(Act::BreakGlass) | Kind::Step(Step::StartRecovery) => News::Emergency,
         _ => return None,
     };
     let patient = entry.patient?;

@@ -3,32 +3,38 @@
 import { grouped } from "../../../sdk/javascript/src/health/chart.js";
 import { titleOf } from "./chart.js";
 import { h } from "./dom.js";
-import { isKeyPassing, isUnjustified, stepOf } from "./entry-kinds.js";
 import { emergencyEntries, fromLatest } from "./log-pages.js";
 import { actions, empty, faint, onDemand, rows, tag } from "./parts.js";
 import { isOffice } from "./sdk.js";
 import { apart, day, isoDay, t } from "./texts.js";
 import { actorName, purposeOf, trailRow } from "./trail.js";
 
-/** @import { Entry } from "./model.js" */
+/** @import { LoggedAction } from "./model.js" */
 /** @import { Listed } from "./sdk.js" */
 /** @import { Session } from "./session.js" */
 
-const ACCOUNT_ACTS = ["acceptGuardian", "endGuardian", "setRecovery", "vetoRecovery", "recover", "transfer"];
+const ACCESSES = ["open", "list", "passKey", "breakGlass", "refer", "withdraw"];
+/** Other pages show these. Every further kind, also one of a later release, counts as a change to the account. */
+const EVERYDAY_KINDS = [
+  ...ACCESSES,
+  ...["add", "addVersion", "hide", "unhide", "retract", "erase", "anchor", "claim", "adjudicate"],
+  ...["grant", "amend", "revoke", "endAccess", "request", "reject", "link", "unlink", "mandate", "endMandate"],
+  ...["acceptReferral", "endReferral", "setEmergency", "review"],
+];
 
 /** @param {Session} me @param {Listed[]} records @param {number} [atOnce] lines that are shown beside the emergencies */
 export const whoLooked = (me, records, atOnce = 50) =>
   fromLatest(me, async (latest, isWhole) => {
     const entries = isWhole ? latest : [...latest, ...(await emergencyEntries(me))];
     const once = new Map(entries.map((it) => [`${it.tx} ${it.object}`, it]));
-    const accesses = [...once.values()].filter((it) => it.actor !== me.id && (isAccess(it) || isUnjustified(it)));
+    const accesses = [...once.values()].filter((it) => it.actor !== me.id && (isAccess(it) || it.isUnjustified));
     accesses.sort((a, b) => b.at - a.at);
     return accesses.length || isWhole
       ? dayRows(me, accesses, records, atOnce)
       : faint(t("No activity in this period."));
   });
 
-/** @param {Session} me @param {Entry[]} accesses @param {Listed[]} records @param {number} atOnce */
+/** @param {Session} me @param {LoggedAction[]} accesses @param {Listed[]} records @param {number} atOnce */
 function dayRows(me, accesses, records, atOnce) {
   const groups = grouped(accesses, (it) => `${it.actor} ${isoDay(it.at)}`);
   if (!groups.size)
@@ -45,62 +51,58 @@ function dayRows(me, accesses, records, atOnce) {
 /** Guardians, recoveries, holds, and a records office's requests and corrections, the newest first. @param {Session} me @param {Listed[]} records */
 export const accountChanges = (me, records) => fromLatest(me, async (log) => changeRows(me, log, titlesOf(records)));
 
-/** @param {Session} me @param {Entry[]} log @param {Map<string, string>} titles */
+/** @param {Session} me @param {LoggedAction[]} log @param {Map<string, string>} titles */
 function changeRows(me, log, titles) {
   const officers = new Set(log.filter((it) => isOffice(it.onBehalfOf)).map((it) => it.actor));
-  const changes = log.filter(
-    (it) => stepOf(it) || ACCOUNT_ACTS.includes(it.act) || (officers.has(it.actor) && !isAccess(it)),
-  );
+  const changes = log.filter((it) => !EVERYDAY_KINDS.includes(it.kind) || (officers.has(it.actor) && !isAccess(it)));
   return rows(changes, (it) => trailRow(me, it, titles.get(it.object)), t("No activity in this period."));
 }
 
 /** @param {Listed[]} records */
 const titlesOf = (records) => new Map(records.map((it) => [it.id, titleOf(it)]));
 
-/** @param {Entry} entry */
-const isAccess = ({ act, purpose }) =>
-  ["open", "breakGlass", "refer"].includes(act) || (act === "retract" && purpose === "HOPERAT");
+/** @param {LoggedAction} entry */
+const isAccess = ({ kind }) => ACCESSES.includes(kind);
 
-/** @param {Entry} entry */
-const isEmergency = ({ act, purpose, decision }) =>
-  decision === "permit" && (act === "breakGlass" || purpose === "ETREAT");
+/** @param {LoggedAction} entry */
+const isEmergency = ({ kind, purpose, decision }) =>
+  decision === "permit" && (kind === "breakGlass" || purpose === "ETREAT");
 
-/** @param {Entry} entry */
-const isPinned = (entry) => isEmergency(entry) || isUnjustified(entry);
+/** @param {LoggedAction} entry */
+const isPinned = (entry) => isEmergency(entry) || entry.isUnjustified;
 
-/** @param {Session} me @param {Entry[]} entries of one person on one day @param {Map<string, string>} titles */
+/** @param {Session} me @param {LoggedAction[]} entries of one person on one day @param {Map<string, string>} titles */
 function dayRow(me, entries, titles) {
-  const [{ actor, org, at, grants }] = entries;
-  const isLink = grants[0] === actor;
+  const [{ org, at, isThroughLink: isLink }] = entries;
   const permitted = entries.filter((it) => it.decision === "permit");
   const purposes = isLink ? [] : new Set(permitted.map(purposeOf));
   const summary = [
     `${isLink ? t("Someone with a shared link") : apart(actorName(me, entries[0]))} · ${day(at)}`,
     h("small", {}, [!isLink && me.organisation(org), ...deeds(permitted), ...purposes].filter(Boolean).join(" · ")),
   ];
-  const denied = entries.filter((it) => it.decision === "deny" && !isUnjustified(it)).length;
+  const denied = entries.filter((it) => it.decision === "deny" && !it.isUnjustified).length;
   return h(
     "li",
     {},
     onDemand(summary, () => rows(entries, (it) => trailRow(me, it, titles.get(it.object)), "")),
     actions(
       entries.some(isEmergency) && tag(t("Emergency access"), "danger"),
-      entries.some(isUnjustified) && tag(t("Found an emergency access unjustified"), "danger"),
+      entries.some((it) => it.isUnjustified) && tag(t("Found an emergency access unjustified"), "danger"),
       denied > 0 && tag(t("Denied attempts: {count}", { count: denied }), "warn"),
     ),
   );
 }
 
-/** @param {Entry[]} permitted */
+/** @param {LoggedAction[]} permitted */
 function deeds(permitted) {
-  const opens = permitted.filter((it) => it.act === "open" && !isKeyPassing(it));
-  const count = new Set(opens.filter((it) => it.object !== it.patient).map((it) => it.object)).size;
+  const has = (/** @type {LoggedAction["kind"]} */ kind) => permitted.some((it) => it.kind === kind);
+  const count = new Set(permitted.filter((it) => it.kind === "open").map((it) => it.object)).size;
   return [
     count > 1 && t("opened {count} records", { count }),
     count === 1 && t("opened one record"),
-    !count && opens.length > 0 && t("viewed the list of records"),
-    permitted.some((it) => it.act === "refer") && t("made a referral"),
-    permitted.some(isKeyPassing) && t("passed on keys to records"),
-    permitted.some((it) => it.act === "retract") && t("withdrew a record that was filed here by mistake"),
+    !count && has("list") && t("viewed the list of records"),
+    has("refer") && t("made a referral"),
+    has("passKey") && t("passed on keys to records"),
+    has("withdraw") && t("withdrew a record that was filed here by mistake"),
   ];
 }

@@ -3,12 +3,13 @@
 import { unlessAbsent, unlessOlderPeer } from "../../../sdk/javascript/src/health/refusals.js";
 import { filled, h } from "./dom.js";
 import { button } from "./forms.js";
+import { ownLog } from "./log-reading.js";
 import { actions, faint } from "./parts.js";
 import { all, PAGE_ENTRIES, since } from "./sdk.js";
 import { moment, t } from "./texts.js";
 
 /** @import { Child } from "./dom.js" */
-/** @import { Entry } from "./model.js" */
+/** @import { LoggedAction } from "./model.js" */
 /** @import { Session } from "./session.js" */
 
 const ENTRIES_AT_ONCE = 1000;
@@ -19,23 +20,23 @@ export function entriesBetween(me, from, until = Number.POSITIVE_INFINITY) {
   return all(
     since(from, async (after, limit) => {
       if (location.hash !== address) throw new Error("the page was left");
-      const { items, next } = await me.contracts.audit.listMine(after, limit);
+      const { items, next } = await ownLog(me)(after, limit);
       const within = items.filter((it) => it.at <= until);
       return { items: within, next: within.length < items.length ? "" : next };
     }),
   );
 }
 
-/** Shows what `draw` makes of the entries so far, the newest first. @param {Session} me @param {(entries: Entry[], isWhole: boolean) => Promise<Child>} draw */
+/** Shows what `draw` makes of the entries so far, the newest first. @param {Session} me @param {(entries: LoggedAction[], isWhole: boolean) => Promise<Child>} draw */
 export function fromLatest(me, draw) {
   const place = h("div", { class: "stack" });
-  /** @type {Entry[]} */
+  /** @type {LoggedAction[]} */
   const entries = [];
   let before = "";
   const more = async () => {
     const enough = entries.length + ENTRIES_AT_ONCE;
     do {
-      const page = await me.contracts.audit.listMineLatest(before, PAGE_ENTRIES).catch(unlessOlderPeer);
+      const page = await ownLog(me, "newestFirst")(before, PAGE_ENTRIES).catch(unlessOlderPeer);
       for (const it of page?.items ?? (await entriesBetween(me, 0)).reverse().slice(entries.length)) entries.push(it);
       before = page?.next ?? "";
     } while (before && entries.length < enough);

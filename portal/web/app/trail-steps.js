@@ -1,4 +1,4 @@
-// The sentences for the audit log's steps. `chaincode/health/src/audit/steps.rs` lists the steps, and tests that each has one.
+// The sentences for the audit log's steps. `chaincode/health/src/audit/action.rs` tests that each has one.
 
 import { t } from "./texts.js";
 

@@ -215,9 +215,8 @@ pub(crate) async fn known_here(
         proposal.organisations([&user.msp_id]).build()?.evaluate().await
     };
     match retry(ask).await {
-        Ok(answer) => {
-            serde_json::from_slice(&answer).map_err(|error| Failure::new(Code::Argument, error))
-        }
+        Ok(answer) => carecord_health::parse_result(&answer)
+            .map_err(|error| Failure::new(Code::Argument, error)),
         Err(error)
             if [refusal::PERSON, refusal::ABSENT].iter().any(|it| error.is_refused(it.id)) =>
         {

@@ -99,7 +99,7 @@ class Model {
     if (oneOf) return this.#named(place, oneOf.map((it) => this.#type(it, place)).join(" | "));
     if (schema.enum) {
       const words = schema.enum.filter(Boolean).map((word) => JSON.stringify(word));
-      return words.length > WORDS_IN_PLACE ? this.#named(place, words.join(" | ")) : `(${words.join(" | ")})`;
+      return words.length > WORDS_IN_PLACE ? this.#named(title ?? place, words.join(" | ")) : `(${words.join(" | ")})`;
     }
     if (items) return `${this.#type(items, place.replace(/ies$/, "y").replace(/s$/, ""))}[]`;
     if (!properties) return type === "integer" ? "number" : type === "object" ? "object" : (type ?? "unknown");

@@ -166,7 +166,9 @@ fn entry(proof: &Proof, envelopes: &[Bytes]) -> Result<Entry, Error> {
     let writes = health.flat_map(|namespace| namespace.kv.writes);
     writes
         .filter(|write| !write_is_delete(write))
-        .filter_map(|write| Some((write.key, serde_json::from_slice::<Entry>(&write.value).ok()?)))
+        .filter_map(|write| {
+            Some((write.key, carecord_health::parse_result::<Entry>(&write.value).ok()?))
+        })
         .find(|(key, entry)| {
             entry.object.as_str() == proof.object
                 && entry.tx == proof.transaction_id

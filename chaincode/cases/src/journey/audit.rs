@@ -17,6 +17,7 @@ fn mandate(c: &mut Cast, name: &str) -> Value {
 pub(super) fn read(play: &mut Play<'_>) -> Result<(), String> {
     let mine = play.by("patient").own().call("audit:ListMine", |_| args!["", "10"])?;
     play.by("patient").own().call("audit:ListMineLatest", |_| args!["", "10"])?;
+    play.by("patient").own().call("audit:ListActions", |_| args!["newestFirst", "", "10"])?;
     play.note("transaction", &mine, "/items/0/tx")?;
     play.note("object", &mine, "/items/0/object")?;
     play.by("patient").call("audit:Get", |c| args![c.id("transaction"), c.id("object")])?;
@@ -34,6 +35,7 @@ fn by_a_patients_mandate(play: &mut Play<'_>) -> Result<(), String> {
         .call("audit:Mandate", |c| args![mandate(c, "mandate")])?;
     play.by("auditor").own().call("audit:ListMandates", |_| args!["", "10"])?;
     play.by("auditor").call("audit:ListForAuditor", |c| args![c.id("mandate"), "", "10"])?;
+    play.by("auditor").call("audit:ListActionsForAuditor", |c| args![c.id("mandate"), "", "10"])?;
     play.by("patient").call("audit:EndMandate", |c| args![c.id("mandate")])?;
     Ok(())
 }

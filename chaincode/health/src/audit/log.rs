@@ -11,15 +11,20 @@ use crate::{
     ids::Id,
     page::{self, Page},
     store,
+    vocabulary::vocabulary,
 };
 
 /// Entries by the remaining attributes of their place in a log.
 type Placed = BTreeMap<Vec<String>, Option<Entry>>;
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Order {
-    OldestFirst,
-    NewestFirst,
+vocabulary! {
+    /// The order in which a log is read.
+    Order {
+        /// By rising timestamps.
+        OldestFirst = "oldestFirst",
+        /// By falling timestamps.
+        NewestFirst = "newestFirst",
+    }
 }
 
 /// A page of this channel's log of a patient, an actor or an organisation.

@@ -80,8 +80,12 @@ impl Step {
             .expect("a name has at most 16 letters")
     }
 
-    pub(super) fn from_marker(marker: &Id) -> Option<Self> {
-        Self::parse_word(std::str::from_utf8(&hex::decode(marker.as_str()).ok()?).ok()?.trim_end())
+    /// A marker of a later release is read too. One that is no word stays in hex.
+    pub(super) fn word_of_marker(marker: &Id) -> String {
+        let bytes = hex::decode(marker.as_str()).unwrap_or_default();
+        let word = String::from_utf8_lossy(&bytes).trim_end_matches(' ').to_owned();
+        let is_word = !word.is_empty() && word.chars().all(|letter| letter.is_ascii_alphabetic());
+        if is_word { word } else { marker.to_string() }
     }
 }
 
@@ -90,11 +94,9 @@ mod tests {
     use super::Step;
 
     #[test]
-    fn every_step_fits_its_marker_and_has_a_sentence_in_the_portal() {
-        let sentences = include_str!("../../../../portal/web/app/trail-steps.js");
+    fn every_step_fits_its_marker() {
         for step in Step::ALL {
-            assert_eq!(Step::from_marker(&step.marker()), Some(*step));
-            assert!(sentences.contains(&format!(" {}: t(", step.as_str())), "{step:?}");
+            assert_eq!(Step::word_of_marker(&step.marker()), step.as_str());
         }
     }
 }

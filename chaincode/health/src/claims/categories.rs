@@ -6,7 +6,7 @@ use carecord_chaincode::{ContractError, codes};
 
 use crate::{
     claims::{
-        api::{BenefitCategory, BenefitRules, CostSharing},
+        api::{Accumulator, BenefitCategory, BenefitRules, Coordination, CopayUnit, CostSharing},
         rounding::BASIS,
         terms::AMOUNT_MAX,
     },
@@ -98,8 +98,22 @@ impl CostSharing {
 }
 
 impl BenefitRules {
+    /// Only a client can meet one, in the plan of a later release.
+    fn has_unknown_word(&self) -> bool {
+        let mut sharings = self
+            .categories
+            .iter()
+            .flat_map(|category| category.in_network.iter().chain(&category.out_of_network));
+        self.coordination == Coordination::Unknown
+            || self.limits.iter().any(|limit| limit.of == Accumulator::Unknown)
+            || sharings.any(|sharing| sharing.copay_per == CopayUnit::Unknown)
+    }
+
     pub(super) fn check(&self) -> Result<(), ContractError> {
         let refuse = |reason: String| Err(codes::VALUE.because(reason).at("/rules"));
+        if self.has_unknown_word() {
+            return refuse("the plan has a rule that this release does not know".to_owned());
+        }
         let count: usize = self.categories.iter().map(|it| it.entries().len()).sum();
         if self.categories.len() > CATEGORIES_MAX
             || count > CATEGORY_CODES_MAX

@@ -116,7 +116,8 @@ impl Pricer<'_> {
         periods.sort_unstable();
         let first = periods.first()?.0;
         let (day, times) = match sharing.copay_per {
-            CopayUnit::Item => return None,
+            // `BenefitRules::check` has refused an unknown unit.
+            CopayUnit::Item | CopayUnit::Unknown => return None,
             CopayUnit::Visit => (line.service.from, 1),
             CopayUnit::Stay => (first, 1),
             CopayUnit::Day => {

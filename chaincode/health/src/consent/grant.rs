@@ -22,8 +22,8 @@ pub const PERIOD_SECONDS_MAX: i64 = 10 * 366 * 24 * 3600;
 pub const FOREVER: i64 = 253_402_300_800;
 
 /// Whom a grant speaks about.
-#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-#[serde(untagged, deny_unknown_fields)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
+#[serde(untagged)]
 pub enum Grantee {
     /// One person.
     Subject {
@@ -58,6 +58,23 @@ impl Grantee {
             Self::Role { role, org } => format!("r:{}@{org}", role.as_str()),
             Self::Group { group } => format!("g:{group}"),
         }
+    }
+}
+
+impl<'de> serde::Deserialize<'de> for Grantee {
+    fn deserialize<D: serde::Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+        #[derive(serde::Deserialize)]
+        #[serde(remote = "Grantee", untagged, deny_unknown_fields)]
+        #[serde(expecting = "expected a subject, an org, a role with an org, or a group")]
+        enum Forms {
+            Subject { subject: Id },
+            Org { org: MspId },
+            Role { role: Role, org: MspId },
+            Group { group: Id },
+        }
+        let fields = &["subject", "org", "role", "group"];
+        let object = carecord_chaincode::untagged_object(from, fields)?;
+        Forms::deserialize(object).map_err(serde::de::Error::custom)
     }
 }
 

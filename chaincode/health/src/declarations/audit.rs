@@ -47,6 +47,23 @@ declare! {
         errors: [PERSON, FOREIGN, ABSENT, codes::VALUE],
     }
 
+    evaluate ListActions(order, after, limit) => audit::list_actions {
+        description: "lists the calling patient's audit log, with each entry decoded into a plain kind",
+        roles: [Patient],
+        route: Own,
+        audit: Query,
+        guardian: Trail,
+        errors: [PERSON, LIMIT, codes::VALUE],
+    }
+
+    evaluate ListActionsForAuditor(mandateId, after, limit) => audit::list_actions_for_auditor {
+        description: "lists the audit log that a mandate covers, with each entry decoded into a plain kind",
+        roles: [Auditor],
+        route: ObjectOrAll("mandate", at(0, ""), Some(1)),
+        audit: Query,
+        errors: [PERSON, FOREIGN, ABSENT, codes::VALUE],
+    }
+
     evaluate Get(transactionId, objectId) => audit::get {
         description: "returns one entry to its patient or its actor",
         roles: [Patient, Practitioner, Insurer, Researcher, Auditor, Regulator],

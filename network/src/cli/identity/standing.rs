@@ -40,7 +40,7 @@ impl Standing {
         let proposal = proposal.arguments([id.to_string()]).organisations([&user.msp_id]);
         match proposal.build().ok()?.evaluate().await {
             Ok(answer) => {
-                let subject: PublicSubject = serde_json::from_slice(&answer).ok()?;
+                let subject: PublicSubject = carecord_health::parse_result(&answer).ok()?;
                 Some(if subject.active { Self::Active } else { Self::Suspended })
             }
             Err(error) => error.is_refused(ABSENT.id).then_some(Self::Unregistered),

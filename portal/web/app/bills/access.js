@@ -1,8 +1,8 @@
 // Which insurers may read a patient's bills. This access does not include the chart.
 
 import { circlesOf, enterWith, ifEntered } from "../circles.js";
-import { isKeyPassing } from "../entry-kinds.js";
 import { button, choice, form } from "../forms.js";
+import { ownLog } from "../log-reading.js";
 import { card, deferred, faint, folded, onDemand, row, rows } from "../parts.js";
 import { ended, inForce } from "../permissions.js";
 import { all } from "../sdk.js";
@@ -38,9 +38,9 @@ const inCircles = async (me, list) => (await Promise.all(circlesOf(me).map((it) 
 
 /** @param {Session} me */
 async function accessLog(me) {
-  const log = await inCircles(me, (there) => all(there.contracts.audit.listMine));
+  const log = await inCircles(me, (there) => all(ownLog(there)));
   const views = log
-    .filter((it) => it.actor !== me.id && it.act === "open" && !isKeyPassing(it))
+    .filter((it) => it.actor !== me.id && ["open", "list"].includes(it.kind))
     .sort((a, b) => b.at - a.at);
   return rows(views, (it) => trailRow(me, it), t("Nobody has viewed your bills."));
 }

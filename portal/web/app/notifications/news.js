@@ -1,6 +1,6 @@
 // Whether something new has arrived. It only lists: no record is opened, and nothing is written to the audit log.
 
-import { stepOf } from "../entry-kinds.js";
+import { ownLog } from "../log-reading.js";
 import { recentCharts, recentFrom, recentReferrals } from "../recent.js";
 import { all, since } from "../sdk.js";
 
@@ -30,10 +30,10 @@ function patientEvents(me) {
   let checked = me.now();
   return async () => {
     const [from, now] = [checked - BACKDATED_SECONDS, me.now()];
-    const entries = await me.person.forPatient(me.id, (it) => all(since(from, it.contracts.audit.listMine)));
+    const entries = await me.person.forPatient(me.id, (it) => all(since(from, ownLog(it))));
     checked = now;
     return entries
-      .filter((it) => ACTS.includes(stepOf(it) ?? it.act) && it.actor !== me.id && it.decision === "permit")
+      .filter((it) => ACTS.includes(it.kind) && it.actor !== me.id && it.decision === "permit")
       .map((it) => it.tx);
   };
 }

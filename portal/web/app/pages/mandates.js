@@ -1,6 +1,7 @@
 // An auditor's authorisations, and the audit log that each one covers.
 
 import { h } from "../dom.js";
+import { auditedLog } from "../log-reading.js";
 import { deferred, empty, faint, link, panel, rows, table, tag } from "../parts.js";
 import { all } from "../sdk.js";
 import { day, t } from "../texts.js";
@@ -62,7 +63,7 @@ function inactiveTag({ ended, until, patient, approvedBy }, now) {
 
 /** @param {Session} me @param {Mandate} mandate */
 async function logPage(me, mandate) {
-  const entries = (await all(me.contracts.audit.listForAuditor, mandate.id)).sort((a, b) => a.at - b.at).reverse();
+  const entries = (await all(auditedLog(me, mandate.id))).sort((a, b) => a.at - b.at).reverse();
   const log = rows(
     entries,
     (entry) => trailRow(me, entry, undefined, mandate.patient ?? undefined),

@@ -8,7 +8,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use carecord_channel::Bundle;
-use carecord_health::audit::{Entry, Mandate, bookmark_at};
+use carecord_health::audit::{Entry, Kind, LoggedAction, Mandate, bookmark_at};
 use carecord_health::ids::Id;
 use carecord_health::office::Ground;
 use carecord_health::vocabulary::Purpose;
@@ -17,7 +17,7 @@ use carecord_sdk::health::{Person, calls};
 use clap::{Args, Subcommand};
 use futures::future::LocalBoxFuture;
 use serde::Serialize;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::clock::{moment, now_unix_s};
 use crate::commands::acting::{By, Sought, meant, whole_id};
@@ -294,19 +294,20 @@ async fn list(trail: &Trail, output: Output) -> Outcome<()> {
         trail.read(&session, Some(output)).await?;
     let is_incomplete = lacks_circle || complete.is_err();
     let entries = Vec::from_iter(entries.into_iter().map(|(entry, _)| entry));
+    let actions = Vec::from_iter(entries.iter().map(LoggedAction::from));
     output.result(
-        &json!({"schema": "carecord.audit/v1", "entries": entries, "actions": Vec::from_iter(entries.iter().map(act)), "notice": notice, "incomplete": is_incomplete}),
+        &json!({"schema": "carecord.audit/v1", "entries": entries, "actions": Vec::from_iter(actions.iter().map(|action| &action.kind)), "notice": notice, "incomplete": is_incomplete}),
         || {
             let names = session.names();
             let mut sharing = BTreeMap::<&str, usize>::new();
             for entry in &entries {
                 *sharing.entry(&entry.tx).or_default() += 1;
             }
-            let row = |entry: &Entry| {
+            let row = |entry: &LoggedAction| {
                 [
                     moment(entry.at),
-                    act(entry),
-                    if entry.is_ending() || entry.step().is_some() {
+                    entry.kind.word(),
+                    if matches!(entry.kind, Kind::EndAccess | Kind::Step(_)) {
                         names.of(&entry.object)
                     } else {
                         entry.object.to_string()
@@ -320,7 +321,7 @@ async fn list(trail: &Trail, output: Output) -> Outcome<()> {
             };
             let heading =
                 ["WHEN", "ACT", "OBJECT", "WHO", "ORGANISATION", "PURPOSE", "DECISION", "ENTRY"];
-            table(heading, entries.iter().map(row))
+            table(heading, actions.iter().map(row))
         },
     );
     if entries.is_empty() && !is_incomplete {
@@ -334,7 +335,7 @@ async fn list(trail: &Trail, output: Output) -> Outcome<()> {
 }
 
 /// The name that `audit prove` takes: the start of the transaction id, and of the object's id if the transaction has several entries.
-fn short_name(entry: &Entry, is_shared: bool) -> String {
+fn short_name(entry: &LoggedAction, is_shared: bool) -> String {
     let start = |id: &str| id.get(..ENTRY_SHOWN).unwrap_or_default().to_owned();
     match is_shared {
         true => format!("{}:{}", start(&entry.tx), start(entry.object.as_str())),
@@ -342,26 +343,12 @@ fn short_name(entry: &Entry, is_shared: bool) -> String {
     }
 }
 
-fn act(entry: &Entry) -> String {
-    match entry {
-        _ if entry.is_of_list() => "list".to_owned(),
-        _ if entry.is_key_passing() => "passKey".to_owned(),
-        _ if entry.is_ending() => "endAccess".to_owned(),
-        _ if entry.is_withdrawal() => "withdraw".to_owned(),
-        _ => entry.step().map_or_else(|| word(&entry.act), |it| it.as_str().to_owned()),
-    }
+fn purpose(action: &LoggedAction) -> &'static str {
+    action.ground.map(Ground::as_str).or(action.purpose.map(Purpose::as_str)).unwrap_or_default()
 }
 
-fn purpose(entry: &Entry) -> &'static str {
-    entry
-        .ground()
-        .map(Ground::as_str)
-        .or_else(|| entry.purpose.map(Purpose::as_str))
-        .unwrap_or_default()
-}
-
-fn decision(entry: &Entry) -> &'static str {
-    if entry.is_unjustified() { "unjustified" } else { entry.decision.as_str() }
+fn decision(action: &LoggedAction) -> &'static str {
+    if action.is_unjustified { "unjustified" } else { action.decision.as_str() }
 }
 
 async fn export(trail: &Trail, output: Output) -> Outcome<()> {
@@ -390,14 +377,6 @@ impl Serialize for Resources<'_> {
         let events = self.0.iter().map(|(entry, channel)| audit_event(entry, channel));
         let all = events.chain(self.0.iter().filter_map(|(entry, _)| provenance(entry)));
         to.collect_seq(all.map(|resource| BTreeMap::from([("resource", resource)])))
-    }
-}
-
-/// The word that stands for a value in JSON.
-pub(super) fn word(value: &impl Serialize) -> String {
-    match serde_json::to_value(value) {
-        Ok(Value::String(text)) => text,
-        _ => String::new(),
     }
 }
 

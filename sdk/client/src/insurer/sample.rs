@@ -23,7 +23,7 @@ pub struct SampleNetwork {
 /// Starts one with the program that `CARECORD_BIN` names, or with `carecord`.
 pub fn start_network() -> Result<SampleNetwork, Error> {
     let said = carecord(&["network".as_ref(), "sample".as_ref()])?;
-    Ok(serde_json::from_slice(&said).map_err(|error| Failure::new(Code::Argument, error))?)
+    Ok(carecord_health::parse_result(&said).map_err(|error| Failure::new(Code::Argument, error))?)
 }
 
 impl SampleNetwork {

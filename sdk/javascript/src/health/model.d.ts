@@ -186,6 +186,10 @@ export interface Contracts {
     listMyActs(after: string, limit: number): Promise<Page<Entry>>;
     /** Lists the audit log that a mandate authorises the calling auditor to read. For auditor. */
     listForAuditor(mandateId: string, after: string, limit: number): Promise<Page<Entry>>;
+    /** Lists the calling patient's audit log, with each entry decoded into a plain kind. For patient. */
+    listActions(order: ("oldestFirst" | "newestFirst"), after: string, limit: number): Promise<Page<LoggedAction>>;
+    /** Lists the audit log that a mandate covers, with each entry decoded into a plain kind. For auditor. */
+    listActionsForAuditor(mandateId: string, after: string, limit: number): Promise<Page<LoggedAction>>;
     /** Returns one entry to its patient or its actor. For patient, practitioner, insurer, researcher, auditor, regulator. */
     get(transactionId: string, objectId: string): Promise<Entry>;
     /** Authorises an auditor to read the calling patient's audit log, or proposes this for an organisation's log. For patient, regulator. */
@@ -914,6 +918,7 @@ export type Acted = {
   done: boolean;
 };
 export type Action = "enrol" | "renew" | "changePlan" | "extend" | "terminate";
+export type ActionKind = "open" | "add" | "addVersion" | "hide" | "unhide" | "retract" | "erase" | "transfer" | "grant" | "revoke" | "amend" | "refer" | "acceptReferral" | "endReferral" | "request" | "reject" | "link" | "unlink" | "setEmergency" | "breakGlass" | "review" | "claim" | "adjudicate" | "anchor" | "acceptGuardian" | "endGuardian" | "setRecovery" | "vetoRecovery" | "recover" | "mandate" | "endMandate" | "proposeGuardian" | "approveGuardian" | "proposeForWard" | "visitForWard" | "startRecovery" | "voteRecovery" | "approveRecovery" | "suspend" | "reinstate" | "confirm" | "unconfirm" | "setContact" | "liftBlock" | "hold" | "releaseHold" | "setRetention" | "askWithdrawal" | "contribute" | "approveMove" | "cancelMove" | "approveMandate" | "reportDeath" | "recordDeath" | "undoDeath" | "proposeLink" | "linkAccount" | "unlinkAccount" | "startScreening" | "releaseScreened" | "stopScreening" | "eraseBatches" | "list" | "passKey" | "endAccess" | "withdraw";
 export type Alert = {
   acknowledged?: number | null;
   at: number;
@@ -1702,6 +1707,22 @@ export type ListedChart = {
 };
 export type Located = {
   home: string;
+};
+export type LoggedAction = {
+  actor: string;
+  at: number;
+  decision: ("permit" | "deny");
+  grants: string[];
+  ground?: Ground | null;
+  isThroughLink: boolean;
+  isUnjustified: boolean;
+  kind: ActionKind;
+  object: string;
+  onBehalfOf?: string | null;
+  org: string;
+  patient?: string | null;
+  purpose?: Purpose | null;
+  tx: string;
 };
 export type Mandate = {
   approvedBy?: string | null;

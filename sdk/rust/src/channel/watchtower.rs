@@ -151,6 +151,6 @@ fn closing(event: &ChaincodeEvent) -> Option<ChannelId> {
     if event.event_name != CHANNEL_CHANGED {
         return None;
     }
-    let change: ChannelChange = serde_json::from_slice(&event.payload).ok()?;
+    let change: ChannelChange = carecord_health::parse_result(&event.payload).ok()?;
     (change.status == Status::Closing).then_some(change.channel)
 }

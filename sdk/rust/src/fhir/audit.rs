@@ -2,7 +2,7 @@
 //!
 //! Everybody is named by their pseudonym; a client that knows names may put them in.
 
-use carecord_health::audit::{Act, Entry};
+use carecord_health::audit::{Act, Entry, Kind, LoggedAction};
 use carecord_health::vocabulary::Decision;
 use serde_json::{Value, json};
 use time::OffsetDateTime;
@@ -25,21 +25,22 @@ struct Deed {
 }
 
 impl Deed {
-    fn of(entry: &Entry) -> Self {
-        let (interaction, resource, operation) = match entry.act {
-            Act::Open if entry.is_of_list() => ("read", "List", None),
-            Act::Open if entry.is_key_passing() => ("operation", "DocumentReference", None),
-            Act::Open => ("read", "DocumentReference", None),
-            Act::Add => ("create", "DocumentReference", Some("CREATE")),
-            Act::AddVersion => ("update", "DocumentReference", Some("UPDATE")),
-            Act::Retract => ("update", "DocumentReference", Some("NULLIFY")),
-            Act::Erase => ("delete", "DocumentReference", Some("DELETE")),
-            Act::Hide | Act::Unhide => ("update", "DocumentReference", None),
-            Act::Grant => ("create", "Consent", Some("CREATE")),
-            Act::Amend if entry.step().is_some() => ("operation", "Basic", None),
-            Act::Amend => ("update", "Consent", Some("UPDATE")),
-            Act::Revoke => ("update", "Consent", Some("ABORT")),
-            Act::Claim => ("create", "Claim", Some("CREATE")),
+    fn of(entry: &LoggedAction) -> Self {
+        let (interaction, resource, operation) = match entry.kind {
+            Kind::List => ("read", "List", None),
+            Kind::PassKey => ("operation", "DocumentReference", None),
+            Kind::Act(Act::Open) => ("read", "DocumentReference", None),
+            Kind::Act(Act::Add) => ("create", "DocumentReference", Some("CREATE")),
+            Kind::Act(Act::AddVersion) => ("update", "DocumentReference", Some("UPDATE")),
+            Kind::Act(Act::Retract) | Kind::Withdraw => {
+                ("update", "DocumentReference", Some("NULLIFY"))
+            }
+            Kind::Act(Act::Erase) => ("delete", "DocumentReference", Some("DELETE")),
+            Kind::Act(Act::Hide | Act::Unhide) => ("update", "DocumentReference", None),
+            Kind::Act(Act::Grant) => ("create", "Consent", Some("CREATE")),
+            Kind::Act(Act::Amend) => ("update", "Consent", Some("UPDATE")),
+            Kind::Act(Act::Revoke) | Kind::EndAccess => ("update", "Consent", Some("ABORT")),
+            Kind::Act(Act::Claim) => ("create", "Claim", Some("CREATE")),
             _ => ("operation", "Basic", None),
         };
         Self { interaction, resource, operation }
@@ -59,6 +60,7 @@ impl Deed {
 
 /// The AuditEvent of an entry of the ledger channel `channel`.
 pub fn audit_event(entry: &Entry, channel: &str) -> Value {
+    let entry = &LoggedAction::from(entry);
     let deed = Deed::of(entry);
     let (action, profile) = deed.action();
     let permitted = entry.decision == Decision::Permit;
@@ -77,14 +79,14 @@ pub fn audit_event(entry: &Entry, channel: &str) -> Value {
         },
         "entity": entities(entry, &deed),
     });
-    if entry.is_unjustified() {
+    if entry.is_unjustified {
         event["outcomeDesc"] = json!("a review found the emergency access unjustified");
-    } else if let Some(step) = entry.step() {
-        event["outcomeDesc"] = json!(step.as_str());
-    } else if let Some(ground) = entry.ground() {
+    } else if matches!(entry.kind, Kind::Step(_) | Kind::Unknown(_)) {
+        event["outcomeDesc"] = json!(entry.kind);
+    } else if let Some(ground) = entry.ground {
         event["outcomeDesc"] =
             json!(format!("by a records office, on the ground {}", ground.as_str()));
-    } else if entry.is_key_passing() {
+    } else if entry.kind == Kind::PassKey {
         event["outcomeDesc"] = json!("the record's key was passed on");
     } else if !permitted {
         event["outcomeDesc"] = json!("no consent, or no such record");
@@ -98,6 +100,7 @@ pub fn audit_event(entry: &Entry, channel: &str) -> Value {
 
 /// The Provenance of what an entry tells of, if it wrote or ended something.
 pub fn provenance(entry: &Entry) -> Option<Value> {
+    let entry = &LoggedAction::from(entry);
     let deed = Deed::of(entry);
     let operation = deed.operation.filter(|_| entry.decision == Decision::Permit)?;
     Some(json!({
@@ -115,7 +118,7 @@ pub fn provenance(entry: &Entry) -> Option<Value> {
 }
 
 /// The organisation's client, the ledger, and who acted; the two machines are named by the direction in which data went.
-fn agents(entry: &Entry, deed: &Deed, channel: &str) -> Value {
+fn agents(entry: &LoggedAction, deed: &Deed, channel: &str) -> Value {
     let reads = deed.interaction == "read";
     let (client, server, user) =
         if reads { ("110152", "110153", "IRCP") } else { ("110153", "110152", "AUT") };
@@ -140,7 +143,7 @@ fn agents(entry: &Entry, deed: &Deed, channel: &str) -> Value {
 }
 
 /// What was touched, whose it is, the consents that decided, and the transaction.
-fn entities(entry: &Entry, deed: &Deed) -> Value {
+fn entities(entry: &LoggedAction, deed: &Deed) -> Value {
     let mut entities = vec![json!({
         "what": {"reference": format!("{}/{}", deed.resource, touched(entry))},
         "type": coding("audit-entity-type", "2"),
@@ -153,7 +156,7 @@ fn entities(entry: &Entry, deed: &Deed) -> Value {
             "role": coding("object-role", "1"),
         })
     }));
-    entities.extend(entry.grants.iter().filter(|_| entry.step().is_none()).map(|grant| {
+    entities.extend(entry.grants.iter().map(|grant| {
         json!({
             "what": {"reference": format!("Consent/{grant}")},
             "type": {"system": "http://hl7.org/fhir/resource-types", "code": "Consent"},
@@ -166,7 +169,7 @@ fn entities(entry: &Entry, deed: &Deed) -> Value {
     Value::Array(entities)
 }
 
-fn actor(entry: &Entry) -> Value {
+fn actor(entry: &LoggedAction) -> Value {
     match entry.patient.as_ref() == Some(&entry.actor) {
         true => json!({"reference": format!("Patient/{}", entry.actor)}),
         false => json!({"identifier": {"value": entry.actor}}),
@@ -174,11 +177,11 @@ fn actor(entry: &Entry) -> Value {
 }
 
 /// The id of the resource that an entry is about. The ending of a person's access is about the denial that it wrote.
-fn touched(entry: &Entry) -> &carecord_health::ids::Id {
-    entry.grants.first().filter(|_| entry.is_ending()).unwrap_or(&entry.object)
+fn touched(entry: &LoggedAction) -> &carecord_health::ids::Id {
+    entry.grants.first().filter(|_| entry.kind == Kind::EndAccess).unwrap_or(&entry.object)
 }
 
-fn id(entry: &Entry) -> String {
+fn id(entry: &LoggedAction) -> String {
     let start = entry.tx.get(..TX_CHARS).unwrap_or(&entry.tx);
     format!("{start}-{}", entry.object)
 }

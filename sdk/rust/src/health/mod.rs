@@ -46,6 +46,8 @@ mod referrals;
 mod renting;
 mod repeats;
 mod research;
+#[cfg(test)]
+mod results;
 mod review;
 mod rotation;
 mod sharing;
@@ -101,6 +103,9 @@ const AGREED_TRIES: u32 = 20;
 const AGREED_PAUSE: Duration = Duration::from_millis(100);
 /// Why nothing is handed on while all but the caller's own organisation are away.
 const NOBODY_ELSE: &str = "no other organisation's peer can be reached and serves this channel. Two must agree on who gets a key";
+const UNREADABLE_RESULT: Error = Error::Answer(
+    "a result of the health chaincode. If the peer is newer than this program, upgrade the program",
+);
 const UNKNOWN_PEER: Error =
     Error::Untrusted("the record names an organisation whose peer is not known");
 
@@ -378,8 +383,7 @@ pub fn random_id() -> Result<Id, Error> {
 
 /// Reads a result; nothing at all is JSON's null.
 pub(crate) fn parse<T: DeserializeOwned>(bytes: &Bytes) -> Result<T, Error> {
-    let bytes: &[u8] = if bytes.is_empty() { b"null" } else { bytes };
-    serde_json::from_slice(bytes).map_err(|_| Error::Answer("a result of the health chaincode"))
+    model::parse_result(bytes).map_err(|_| UNREADABLE_RESULT)
 }
 
 pub(crate) fn json(value: &impl serde::Serialize) -> String {

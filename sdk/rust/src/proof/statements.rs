@@ -21,7 +21,7 @@ pub(super) fn verify(proof: &EntryProof, bundle: &Bundle) -> Result<Proven, Erro
     if first.validation_code != TxValidationCode::Valid as i32 {
         return Err(Error::Transaction(first.transaction_id));
     }
-    let entry: Entry = serde_json::from_slice(&first.entry)
+    let entry: Entry = carecord_health::parse_result(&first.entry)
         .map_err(|_| Error::Unreadable("its statements hold no audit entry".to_owned()))?;
     if entry.tx != first.transaction_id {
         return Err(Error::Entry(entry.object.to_string()));

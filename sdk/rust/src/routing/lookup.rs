@@ -46,7 +46,7 @@ impl Router {
     /// Remembers the channel of the objects in an answer.
     pub(super) fn learn(&self, channel: &str, function: &str, answer: &[u8]) {
         let Some((_, kind)) = LEARNED_FROM.iter().find(|(it, _)| *it == function) else { return };
-        let Ok(page) = serde_json::from_slice::<Page<Listed>>(answer) else { return };
+        let Ok(page) = carecord_health::parse_result::<Page<Listed>>(answer) else { return };
         for entry in page.items {
             self.remember(kind, entry.id.as_str(), channel);
         }

@@ -19,8 +19,8 @@ json_object! {
 }
 
 /// How a visit is to be paid.
-#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-#[serde(untagged, deny_unknown_fields)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
+#[serde(untagged)]
 pub enum Pay {
     /// By an insurer, with practitioners of its network.
     Insurance {
@@ -32,6 +32,20 @@ pub enum Pay {
         /// At most this much, minor units.
         budget: u64,
     },
+}
+
+impl<'de> serde::Deserialize<'de> for Pay {
+    fn deserialize<D: serde::Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+        #[derive(serde::Deserialize)]
+        #[serde(remote = "Pay", untagged, deny_unknown_fields)]
+        #[serde(expecting = "expected an insurance or a budget")]
+        enum Forms {
+            Insurance { insurance: MspId },
+            Budget { budget: u64 },
+        }
+        let object = carecord_chaincode::untagged_object(from, &["insurance", "budget"])?;
+        Forms::deserialize(object).map_err(serde::de::Error::custom)
+    }
 }
 
 impl Schema for Pay {

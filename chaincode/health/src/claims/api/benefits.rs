@@ -7,8 +7,7 @@ use crate::{ids::Id, vocabulary::vocabulary};
 vocabulary! {
     /// What one copay pays for.
     #[derive(Default)]
-    #[non_exhaustive]
-    CopayUnit {
+    open CopayUnit {
         /// All services of the category on one day at one hospital, on any number of claims.
         #[default]
         Visit = "visit",
@@ -24,8 +23,7 @@ vocabulary! {
 vocabulary! {
     /// How a plan pays after another insurer. It never pays more than its normal benefit, or than is still owed.
     #[derive(Default)]
-    #[non_exhaustive]
-    Coordination {
+    open Coordination {
         /// Both insurers together pay at most this plan's allowed amount.
         #[default]
         Standard = "standard",
@@ -38,8 +36,7 @@ vocabulary! {
 
 vocabulary! {
     /// A sum of what a member pays in a benefit year.
-    #[non_exhaustive]
-    Accumulator {
+    open Accumulator {
         /// The general deductible.
         Deductible = "deductible",
         /// The general out-of-pocket total.

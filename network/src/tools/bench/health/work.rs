@@ -85,7 +85,7 @@ impl Town {
         let reader = self.at(reader, patient).await?;
         let args = [patient.record.to_string(), Purpose::Treatment.as_str().to_owned()];
         let answer = reader.contract().submit("records:Open", args).await?;
-        let access: RecordAccess = serde_json::from_slice(&answer)
+        let access: RecordAccess = carecord_health::parse_result(&answer)
             .map_err(|_| Error::Answer("a result of the health chaincode"))?;
         match (access.decision, refused) {
             (Decision::Permit, false) => Ok(End::Done),

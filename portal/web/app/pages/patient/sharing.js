@@ -86,10 +86,10 @@ const shuttingOut = (me) =>
 /** The ledger lists no mandates for who gave them, but the trail has them. @param {Session} me */
 async function mandateRows(me) {
   const trail = await entriesBetween(me, me.now() - MANDATE_DAYS_MAX * DAY_SECONDS);
-  const ended = new Set(trail.filter((it) => it.act === "endMandate").map((it) => it.object));
+  const ended = new Set(trail.filter((it) => it.kind === "endMandate").map((it) => it.object));
   const end = (/** @type {string} */ id) => me.contracts.audit.endMandate(id).then(() => go(t("Done.")));
   return trail
-    .filter((it) => it.act === "mandate" && !ended.has(it.object))
+    .filter((it) => it.kind === "mandate" && !ended.has(it.object))
     .map(({ at, object }) =>
       row(
         t("On {day} you let an auditor see who looked", { day: day(at) }),

@@ -104,7 +104,8 @@ impl Named {
             let args = [parse_id(&self.mandate)?.to_string()];
             let answer = contract.submit("audit:ApproveMandate", args).await;
             let answer = answer.map_err(|error| from_sdk(&error))?;
-            serde_json::from_slice(&answer).map_err(|error| Failure::new(Code::Endorse, error))
+            carecord_health::parse_result(&answer)
+                .map_err(|error| Failure::new(Code::Endorse, error))
         };
         let mandate: Mandate = self.caller.placed(approved.await)?;
         show(output, &mandate, || format!("mandate {} holds", mandate.id));

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use carecord_channel::Bundle;
 use carecord_health::audit::Entry;
+use carecord_health::audit::LoggedAction;
 use carecord_health::circle;
 use carecord_proto::common::Block;
 use carecord_sdk::proof::{self, Proven};
@@ -11,7 +12,7 @@ use clap::Args;
 use prost::Message;
 use serde_json::json;
 
-use super::{InForce, Trail, act, decision, moment};
+use super::{InForce, Trail, decision, moment};
 use crate::codes::Code;
 use crate::commands::target::Chain;
 use crate::error::{Failure, Outcome};
@@ -159,13 +160,14 @@ fn show(output: Output, proven: &Proven, file: &Path) {
     });
     output.result(&value, || {
         let organisations: Vec<&str> = organisations.iter().map(String::as_str).collect();
+        let action = LoggedAction::from(entry);
         format!(
             "{} of {} by {} ({}), {}, {}: written in block {block}, as peers of {} sign",
-            act(entry),
+            action.kind.word(),
             entry.object,
             entry.actor,
             entry.org,
-            decision(entry),
+            decision(&action),
             moment(entry.at),
             organisations.join(", ")
         )

@@ -121,8 +121,8 @@ pub(super) async fn revoke_for(me: &Acting, step: RevokedFor) -> Outcome<()> {
     let args = [patient.to_string(), reader.to_string()];
     let answer =
         me.administer(async |it| it.submit("consent:EndAccessFor", args.clone()).await).await?;
-    let EndedAccess { revoked, .. } =
-        serde_json::from_slice(&answer).map_err(|error| Failure::new(Code::Endorse, error))?;
+    let EndedAccess { revoked, .. } = carecord_health::parse_result(&answer)
+        .map_err(|error| Failure::new(Code::Endorse, error))?;
     let value = json!({"schema": "carecord.access-end/v1", "subject": reader, "revoked": revoked});
     me.output.result(&value, || {
         format!("{} can no longer read, add records or send messages", step.from)

@@ -37,6 +37,22 @@ pub fn list_for_auditor(mandate_id: &model::ids::Id, after: &str, limit: u32) ->
     Call::evaluate("audit:ListForAuditor", vec![encode(mandate_id), encode(after), encode(limit)])
 }
 
+/// Lists the calling patient's audit log, with each entry decoded into a plain kind.
+///
+/// Roles: `patient`.
+/// The call evaluates `audit:ListActions`.
+pub fn list_actions(order: &model::audit::Order, after: &str, limit: u32) -> Call<model::page::Page<model::audit::LoggedAction>> {
+    Call::evaluate("audit:ListActions", vec![encode(order), encode(after), encode(limit)])
+}
+
+/// Lists the audit log that a mandate covers, with each entry decoded into a plain kind.
+///
+/// Roles: `auditor`.
+/// The call evaluates `audit:ListActionsForAuditor`.
+pub fn list_actions_for_auditor(mandate_id: &model::ids::Id, after: &str, limit: u32) -> Call<model::page::Page<model::audit::LoggedAction>> {
+    Call::evaluate("audit:ListActionsForAuditor", vec![encode(mandate_id), encode(after), encode(limit)])
+}
+
 /// Returns one entry to its patient or its actor.
 ///
 /// Roles: `patient`, `practitioner`, `insurer`, `researcher`, `auditor`, `regulator`.
