@@ -21,3 +21,4 @@ pub(crate) mod supervisor;
 pub mod tls_pairs;
 pub mod topology;
 pub mod version;
+pub(crate) mod waiting;

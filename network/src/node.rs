@@ -7,6 +7,7 @@ pub(crate) mod application;
 mod backups;
 pub mod ca;
 mod channel_info;
+mod configurations;
 mod expiry;
 pub(crate) mod failure;
 mod files;

@@ -17,8 +17,9 @@ use axum::routing::{MethodRouter, post};
 use axum::{Json, Router};
 use carecord_client::error::Outcome;
 use carecord_client::record_numbers;
-use carecord_client::session::{from_sdk, retry};
 use carecord_health::ids::{Commitment, Id};
+use carecord_sdk::health::Call;
+use carecord_sdk::health::calls;
 use parking_lot::{Mutex, MutexGuard};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -152,13 +153,11 @@ impl Statement {
     /// Idempotent. The link is written first, so the desk can find and undo whatever is on the ledger.
     fn apply(&self, portal: &Portal, patient: &Id, by: &Id) -> Answer<()> {
         record_numbers::link(&portal.home, patient, &self.number, &self.birth_dates, by)?;
-        submit(portal, "identity:ConfirmPatient", &[patient.as_str(), self.commitment.as_str()])
+        submit(portal, calls::identity::confirm_patient(patient, &self.commitment))
     }
 }
 
 /// Submits a transaction that returns nothing.
-fn submit(portal: &Portal, function: &str, args: &[&str]) -> Answer<()> {
-    let (view, args) = (portal.folder.view(), Vec::from_iter(args.iter().map(|it| it.to_string())));
-    let result = Handle::current().block_on(retry(|| view.ledger.0.submit(function, args.clone())));
-    result.map(drop).map_err(|error| Refusal::gone(from_sdk(&error)))
+fn submit(portal: &Portal, call: Call<()>) -> Answer<()> {
+    Handle::current().block_on(portal.folder.view().ledger.call(call)).map_err(Refusal::gone)
 }

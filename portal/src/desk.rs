@@ -12,9 +12,9 @@ use axum::extract::State as Shared;
 use carecord_channel::readers::ReadPath;
 use carecord_client::state::UserEntry;
 use carecord_client::wallet::key_hash;
-use carecord_health::identity::PublicSubject;
 use carecord_health::ids::{Id, KeyHash};
 use carecord_health::vocabulary::Role;
+use carecord_sdk::health::calls;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::{Value, json};
@@ -84,9 +84,8 @@ pub(crate) async fn enter(
 ) -> Answer<Json<Option<String>>> {
     let work = move |portal: &Portal| {
         let (view, runtime) = (portal.folder.view(), Handle::current());
-        let subject: PublicSubject = runtime
-            .block_on(view.ledger.ask("identity:Get", &[id.as_str()]))
-            .map_err(Refusal::gone)?;
+        let subject =
+            runtime.block_on(view.ledger.call(calls::identity::get(&id))).map_err(Refusal::gone)?;
         let file = view.session.file();
         let organisation = file.name_of(subject.msp.as_str())?;
         let parent = &portal.config.channel;

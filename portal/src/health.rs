@@ -13,6 +13,7 @@ use carecord_client::session::from_sdk;
 use carecord_monitoring::Registry;
 use carecord_monitoring::metrics::PortalMetrics;
 use carecord_monitoring::operations::Probe;
+use carecord_sdk::health::calls;
 use futures::FutureExt;
 use tokio::sync::Mutex;
 
@@ -77,7 +78,8 @@ impl Health {
 
     async fn query_ledger(&self) -> Verdict {
         let view = self.portal.folder.view();
-        let query = Box::pin(view.ledger.0.evaluate("identity:Me", Vec::<String>::new()));
+        let me = calls::identity::me();
+        let query = Box::pin(me.send(&view.ledger.0));
         let answer = tokio::time::timeout(HEALTH_TIMEOUT, query).await;
         let answer = answer.map_err(|_| "cannot query the ledger: no answer in time".to_owned())?;
         match answer.map_err(|error| from_sdk(&error)) {

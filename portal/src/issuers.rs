@@ -1,10 +1,9 @@
 //! The issuers of passports whose keys a portal publishes.
 
 use carecord_client::error::Outcome;
-use carecord_health::ids::KeyHash;
 use carecord_health::page::{PAGE_MAX, Page};
 use carecord_health::passport::{Issuer, Standing};
-use serde_json::json;
+use carecord_sdk::health::calls;
 
 use crate::ledger::Ledger;
 
@@ -12,10 +11,10 @@ use crate::ledger::Ledger;
 pub(crate) async fn trusted(ledger: &Ledger) -> Outcome<Vec<Issuer>> {
     let (mut all, mut after) = (Vec::new(), String::new());
     loop {
-        let Page { mut items, next }: Page<Issuer> =
-            ledger.ask("passport:Issuers", &[&after, &PAGE_MAX.to_string()]).await?;
-        let keys = json!(Vec::from_iter(items.iter().map(|it| &it.key))).to_string();
-        let suspended: Vec<KeyHash> = ledger.ask("passport:Suspended", &[&keys]).await?;
+        let Page { mut items, next } =
+            ledger.call(calls::passport::issuers(&after, PAGE_MAX)).await?;
+        let keys = Vec::from_iter(items.iter().map(|issuer| issuer.key.clone()));
+        let suspended = ledger.call(calls::passport::suspended(&keys)).await?;
         items.retain(|it| it.standing != Standing::Withdrawn && !suspended.contains(&it.key));
         all.extend(items);
         if next.is_empty() {

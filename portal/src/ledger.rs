@@ -1,12 +1,12 @@
 //! The health contracts, called as the organisation's registrar: for those who have no key of their own.
 
-use carecord_client::codes::Code;
-use carecord_client::error::{Failure, Outcome};
+use carecord_client::error::Outcome;
 use carecord_client::session::{from_sdk, retry};
 use carecord_health::homes::Home;
 use carecord_health::ids::Id;
+use carecord_sdk::health::Call;
+use carecord_sdk::health::calls;
 use carecord_sdk::{Contract, Gateway, NO_SUCH_FUNCTION};
-use serde::de::DeserializeOwned;
 
 pub(crate) struct Ledger(pub(crate) Contract);
 
@@ -44,32 +44,12 @@ impl Ledger {
 
     /// Peers of an earlier release have no home channels.
     pub(crate) async fn homes(&self) -> Outcome<Vec<Home>> {
-        let homes = self.ask("homes:List", &[]).await;
+        let homes = self.call(calls::homes::list()).await;
         homes.or_else(|it| if it.code() == NO_SUCH_FUNCTION { Ok(Vec::new()) } else { Err(it) })
     }
 
-    pub(crate) async fn ask<T: DeserializeOwned>(
-        &self,
-        function: &str,
-        args: &[&str],
-    ) -> Outcome<T> {
-        read(retry(|| self.0.evaluate(function, owned(args))).await)
+    /// Evaluates or submits a call, as its function is declared.
+    pub(crate) async fn call<T>(&self, call: Call<T>) -> Outcome<T> {
+        retry(|| call.send(&self.0)).await.map_err(|error| from_sdk(&error))
     }
-
-    pub(crate) async fn change<T: DeserializeOwned>(
-        &self,
-        function: &str,
-        args: &[&str],
-    ) -> Outcome<T> {
-        read(retry(|| self.0.submit(function, owned(args))).await)
-    }
-}
-
-fn owned(args: &[&str]) -> Vec<String> {
-    args.iter().map(|it| (*it).to_owned()).collect()
-}
-
-fn read<T: DeserializeOwned>(answer: Result<bytes::Bytes, carecord_sdk::Error>) -> Outcome<T> {
-    let answer = answer.map_err(|error| from_sdk(&error))?;
-    carecord_health::parse_result(&answer).map_err(|error| Failure::new(Code::Argument, error))
 }

@@ -17,10 +17,10 @@ use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use carecord_client::clock::now_unix_s;
 use carecord_client::error::Outcome;
-use carecord_health::identity::PublicSubject;
 use carecord_health::ids::{Commitment, Id};
-use carecord_health::links::{Link, LinkStatus};
+use carecord_health::links::LinkStatus;
 use carecord_health::vocabulary::Decision;
+use carecord_sdk::health::calls;
 use parking_lot::Mutex;
 use serde::Deserialize;
 use serde_json::json;
@@ -118,9 +118,8 @@ pub(crate) async fn leave(
     Signed(key, left): Signed<Left>,
 ) -> Answer<Json<()>> {
     let view = portal.folder.view();
-    let link: Link =
-        view.ledger.ask("links:Get", &[left.id.as_str()]).await.map_err(Refusal::gone)?;
-    let patient: PublicSubject = view.ledger.ask("identity:Get", &[link.patient.as_str()]).await?;
+    let link = view.ledger.call(calls::links::get(&left.id)).await.map_err(Refusal::gone)?;
+    let patient = view.ledger.call(calls::identity::get(&link.patient)).await?;
     if patient.key_hash != key.hash || link.status != LinkStatus::Open {
         return Err(Refusal::Gone);
     }
@@ -147,8 +146,8 @@ pub(crate) async fn manifest(
         copy.passcode.is_none_or(|it| fits(&secret, &asked.passcode.unwrap_or_default(), &it));
     portal.links.note_opening(&id);
     let decision = if is_right { Decision::Permit } else { Decision::Deny };
-    let (view, args) = (portal.folder.view(), [id.as_str(), decision.as_str()]);
-    let link: Link = view.ledger.change("links:Open", &args).await.map_err(Refusal::gone)?;
+    let view = portal.folder.view();
+    let link = view.ledger.call(calls::links::open(&id, &decision)).await.map_err(Refusal::gone)?;
     if !is_right {
         return Ok((StatusCode::UNAUTHORIZED, Json(json!({"remainingAttempts": link.tries})))
             .into_response());
@@ -201,7 +200,7 @@ pub(crate) async fn sweep(portal: Weak<Portal>) {
 
 /// Whether the link has ended, and no file of its last opening may still be fetched.
 async fn is_over(portal: &Portal, id: &Id) -> Outcome<bool> {
-    let link: Link = portal.folder.view().ledger.ask("links:Get", &[id.as_str()]).await?;
+    let link = portal.folder.view().ledger.call(calls::links::get(id)).await?;
     if link.status != LinkStatus::Ended {
         return Ok(false);
     }
@@ -213,7 +212,7 @@ async fn is_over(portal: &Portal, id: &Id) -> Outcome<bool> {
 }
 
 async fn serves(portal: &Portal, id: &Id) -> Outcome<bool> {
-    portal.folder.view().ledger.ask("links:Serves", &[id.as_str()]).await
+    portal.folder.view().ledger.call(calls::links::serves(id)).await
 }
 
 fn fits(secret: &str, passcode: &str, kept: &Commitment) -> bool {

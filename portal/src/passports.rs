@@ -19,6 +19,7 @@ use carecord_client::state::{read_text, replace_secret};
 use carecord_health::error::TAKEN;
 use carecord_health::ids::{Id, KeyHash};
 use carecord_health::passport::{CertifiedVersion, Issuer, Standing};
+use carecord_sdk::health::calls;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -165,8 +166,7 @@ pub(crate) async fn revoke_lapsed(portal: Weak<Portal>) {
 async fn revoke_all(portal: &Portal) -> Outcome<()> {
     let view = portal.folder.view();
     for (issuer, rid) in portal.passports.lapsed(&view.ledger).await? {
-        let args = [issuer.as_str(), rid.as_str()];
-        match view.ledger.change::<Issuer>("passport:Revoke", &args).await {
+        match view.ledger.call(calls::passport::revoke(&issuer, &rid)).await {
             Err(failure) if !failure.is(TAKEN) => {
                 tracing::warn!(code = failure.code(), "a passport is revoked at this portal only");
             }

@@ -14,6 +14,7 @@ use carecord_client::clock::{moment, now_unix_s};
 use carecord_client::error::Outcome;
 use carecord_health::ids::Id;
 use carecord_health::passport::{Issuer, Standing};
+use carecord_sdk::health::calls;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
@@ -86,7 +87,7 @@ async fn by_iss(
         let Some(key) = jwk(&issuer) else { continue };
         let mut revoked: BTreeSet<Id> = match issuer.revoked {
             0 => BTreeSet::new(),
-            _ => ledger.ask("passport:Revoked", &[issuer.key.as_str()]).await?,
+            _ => ledger.call(calls::passport::revoked(&issuer.key)).await?.into_iter().collect(),
         };
         revoked.extend(lapsed.iter().filter(|it| it.0 == issuer.key).map(|it| it.1.clone()));
         let iss = format!("{}/issuers/{}", issuer.address, issuer.org);

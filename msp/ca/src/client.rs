@@ -21,7 +21,7 @@ use crate::Attribute;
 use transport::Transport;
 
 pub use credential::Credential;
-pub use error::ClientError;
+pub use error::{ClientError, INVITATION_ENDED, INVITATION_USED};
 pub use folder::{MspNames, read_msp, write_msp};
 pub use request::{EnrollOptions, KeptKey, certificate_attributes, certificate_request};
 pub use wire::{CaInfo, CertificateName, IdentityInfo, Registered, Registration, Revocations};

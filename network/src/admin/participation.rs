@@ -13,7 +13,7 @@ use serde::Deserialize;
 use serde_json::Value;
 
 use crate::codes::Code;
-use crate::error::{Failure, Outcome};
+use crate::error::{Failure, Outcome, Symptom};
 use crate::session::{Session, issuer};
 use crate::state::{NodeEntry, UserEntry, read_credential};
 
@@ -164,5 +164,11 @@ fn expect(response: Response, node: &NodeEntry, status: u16) -> Outcome<Vec<u8>>
     let said = serde_json::from_slice::<Value>(&response.body).ok();
     let said = said.as_ref().and_then(|said| said["error"].as_str()).unwrap_or_default();
     let cause = format!("the orderer answers {}: {said}", response.status);
-    Err(Failure::new(Code::Participation, cause).at(&node.name))
+    let known = [
+        ("channel already exists", Symptom::AlreadyJoined),
+        ("none of its consenters has this node's TLS certificate", Symptom::NotAConsenter),
+    ];
+    let symptom =
+        known.into_iter().find(|(text, _)| said.contains(text)).map(|(_, symptom)| symptom);
+    Err(Failure::new(Code::Participation, cause).at(&node.name).showing(symptom))
 }

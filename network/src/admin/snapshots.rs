@@ -16,6 +16,7 @@ use carecord_proto::proposal::{Request, build_request};
 use carecord_proto::protos::{
     JoinBySnapshotStatus, SignedProposal, SignedSnapshotRequest, SnapshotQuery, SnapshotRequest,
 };
+use carecord_wait::{NotYet, holds, until};
 use prost::Message;
 use serde::Serialize;
 use tonic::transport::Channel;
@@ -32,7 +33,6 @@ use crate::state::NodeEntry;
 /// Finished snapshots below a peer's data.
 const COMPLETED: &str = "snapshots/completed";
 const NONCE_BYTES: usize = 24;
-const POLL: Duration = Duration::from_millis(100);
 const JOIN_PATIENCE: Duration = Duration::from_secs(3_600);
 
 /// A snapshot as it is shown, schema `carecord.snapshot/v1`.
@@ -112,8 +112,7 @@ impl<'a> Snapshots<'a> {
     pub async fn make(&self, block: u64, patience: Duration) -> Outcome<Shown> {
         let before = self.completed()?;
         self.generate(block).await?;
-        let deadline = tokio::time::Instant::now() + patience;
-        loop {
+        until(patience, || async {
             // Asked first: what is finished by then is in the folder.
             let waiting = !self.pending().await?.is_empty();
             let made = self.completed()?.into_iter().find(|(number, _)| match block {
@@ -126,14 +125,13 @@ impl<'a> Snapshots<'a> {
             if !waiting {
                 return Err(Failure::new(Code::Snapshot, "the peer did not create the snapshot")
                     .at(&self.node.name)
-                    .hint(format!("its log says why: {}", self.node.log_file.display())));
+                    .hint(format!("its log says why: {}", self.node.log_file.display()))
+                    .into());
             }
-            if tokio::time::Instant::now() >= deadline {
-                let cause = "the snapshot is not finished yet. The peer continues to create it";
-                return Err(Failure::new(Code::Deadline, cause).at(&self.node.name));
-            }
-            tokio::time::sleep(POLL).await;
-        }
+            let cause = "the snapshot is not finished yet. The peer continues to create it";
+            Err(NotYet(Failure::new(Code::Deadline, cause).at(&self.node.name)))
+        })
+        .await
     }
 
     /// Finished snapshots in the peer's folder, by their last block.
@@ -190,20 +188,15 @@ pub async fn join(session: &Session, node: &NodeEntry, folder: &Path) -> Outcome
     }
     let path = folder.to_string_lossy().into_owned();
     call(session, node, &["JoinChainBySnapshot", &path]).await?;
-    let deadline = tokio::time::Instant::now() + JOIN_PATIENCE;
-    loop {
+    until(JOIN_PATIENCE, || async {
         let answer = call(session, node, &["JoinBySnapshotStatus"]).await?;
         let status = JoinBySnapshotStatus::decode(answer)
             .map_err(|error| Failure::new(Code::Snapshot, error).at(&node.name))?;
-        if !status.in_progress {
-            return Ok(shown);
-        }
-        if tokio::time::Instant::now() >= deadline {
-            let cause = "the peer has not finished importing the snapshot, and continues to do so";
-            return Err(Failure::new(Code::Deadline, cause).at(&node.name));
-        }
-        tokio::time::sleep(POLL).await;
-    }
+        let cause = "the peer has not finished importing the snapshot, and continues to do so";
+        holds(!status.in_progress, || Failure::new(Code::Deadline, cause).at(&node.name))
+    })
+    .await?;
+    Ok(shown)
 }
 
 /// Calls `cscc` without a channel, as an administrator of the peer's organisation.

@@ -4,7 +4,9 @@
 //! time. The pid file holds the pid alone, so that `kill $(cat pid)` is safe.
 
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::time::Duration;
+
+use carecord_wait::{holds, until_blocking};
 
 use crate::base::supervisor;
 use crate::codes::Code;
@@ -19,7 +21,6 @@ const USER_TICKS: usize = 11;
 const SYSTEM_TICKS: usize = 12;
 const THREADS: usize = 17;
 const START_TICKS: usize = 19;
-const POLL: Duration = Duration::from_millis(20);
 /// Of the file beside the pid file.
 const START_EXTENSION: &str = "start";
 
@@ -144,14 +145,7 @@ impl Process {
 
     /// Waits until it has ended, at most `patience`.
     pub fn wait_end(self, patience: Duration) -> bool {
-        let deadline = Instant::now() + patience;
-        while self.is_alive() {
-            if Instant::now() >= deadline {
-                return false;
-            }
-            std::thread::sleep(POLL);
-        }
-        true
+        until_blocking(patience, || holds(!self.is_alive(), || ())).is_ok()
     }
 
     /// Asks, waits, and kills what does not listen.

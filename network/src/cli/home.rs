@@ -105,7 +105,7 @@ impl Home {
             }
             Self::Sync { timeout, .. } => {
                 let timeout = Duration::from_secs(*timeout);
-                Box::pin(homes::until(timeout, output, || members::sync(main))).await?;
+                Box::pin(homes::repeat(timeout, output, || members::sync(main))).await?;
             }
             Self::Repair { hospital, .. } => {
                 return report(

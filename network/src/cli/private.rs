@@ -1,12 +1,13 @@
 //! `carecord private`.
 
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use carecord_channel::Bundle;
 use carecord_proto::carecord::privdata::{Receipt, SignedReceipt};
 use carecord_proto::common::Block;
 use carecord_proto::hash::sha256;
+use carecord_wait::{NotYet, until};
 use clap::{Args, Subcommand};
 use prost::Message;
 use serde_json::{Value, json};
@@ -19,8 +20,6 @@ use crate::error::{Failure, Outcome};
 use crate::output::{Output, table};
 use crate::session::Session;
 
-/// How long to wait between two questions.
-const PAUSE: Duration = Duration::from_secs(1);
 /// Letters of a hash that a table shows.
 const HASH_SHOWN: usize = 16;
 
@@ -84,26 +83,26 @@ impl Private {
 impl Ask {
     async fn run(&self, output: Output) -> Outcome<()> {
         let session = self.chain.open()?;
-        let deadline = Instant::now() + Duration::from_secs(self.wait);
-        loop {
-            let answers = self.answers(&session).await?;
-            let held = answers.iter().any(|(_, _, receipt)| !receipts::says_gone(receipt));
-            if held && Instant::now() < deadline {
-                tokio::time::sleep(PAUSE).await;
-                continue;
-            }
-            if let Some(folder) = &self.save {
-                save(folder, &answers)?;
-                self.save_block(&session, folder, &answers).await?;
-            }
-            show(output, answers.iter().map(|(name, _, receipt)| (name.as_str(), receipt)));
-            if held && self.wait > 0 {
-                let cause =
-                    format!("at least one peer has not purged the value within {} s", self.wait);
-                return Err(Failure::new(Code::StillHeld, cause));
-            }
-            return Ok(());
+        let waited = until(Duration::from_secs(self.wait), || async {
+            let answers = self.answers(&session).await;
+            let is_held =
+                answers.iter().flatten().any(|(_, _, receipt)| !receipts::says_gone(receipt));
+            if is_held { Err(NotYet(answers)) } else { Ok(answers) }
+        })
+        .await;
+        let is_held = waited.is_err();
+        let answers = waited.unwrap_or_else(|last| last)?;
+        if let Some(folder) = &self.save {
+            save(folder, &answers)?;
+            self.save_block(&session, folder, &answers).await?;
         }
+        show(output, answers.iter().map(|(name, _, receipt)| (name.as_str(), receipt)));
+        if is_held && self.wait > 0 {
+            let cause =
+                format!("at least one peer has not purged the value within {} s", self.wait);
+            return Err(Failure::new(Code::StillHeld, cause));
+        }
+        Ok(())
     }
 
     async fn answers(&self, session: &Session) -> Outcome<Vec<(String, SignedReceipt, Receipt)>> {

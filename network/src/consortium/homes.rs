@@ -17,12 +17,14 @@ pub(crate) mod status;
 pub(crate) mod watch;
 
 use std::fs::{File, TryLockError};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use carecord_health::home;
 use carecord_health::homes::WITNESSES;
 use carecord_health::vocabulary::OrgKind;
+use carecord_wait::{Deadline, NotYet, until};
 
+use crate::base::waiting::until_told;
 use crate::codes::Code;
 use crate::consortium::enrolment;
 use crate::error::{Failure, Outcome};
@@ -33,8 +35,6 @@ pub(crate) use ledger::Main;
 pub(crate) use removal::refuse_lost_records;
 
 const PATIENCE: Duration = Duration::from_secs(60);
-const PAUSE: Duration = Duration::from_secs(1);
-const LOCK_POLL: Duration = Duration::from_millis(50);
 
 /// Creates and opens a hospital's home channel in a single directory. Idempotent.
 pub(crate) async fn create(
@@ -84,37 +84,32 @@ fn other_witnesses(hospital: &str) -> Failure {
 pub(crate) async fn lock(session: &Session) -> Outcome<File> {
     let path = session.dir().genesis("homes").with_extension("lock");
     let file = File::create(&path).map_err(|error| Failure::file(&path, &error))?;
-    loop {
-        match file.try_lock() {
-            Ok(()) => return Ok(file),
-            Err(TryLockError::WouldBlock) => tokio::time::sleep(LOCK_POLL).await,
-            Err(TryLockError::Error(error)) => return Err(Failure::file(&path, &error)),
-        }
-    }
+    let try_lock = || async {
+        file.try_lock().map_err(|error| match error {
+            TryLockError::WouldBlock => {
+                NotYet(waiting("another command changes the home channels".to_owned()))
+            }
+            TryLockError::Error(error) => Failure::file(&path, &error).into(),
+        })
+    };
+    until(Deadline::NEVER, try_lock).await?;
+    Ok(file)
 }
 
 /// Repeats `step` until it succeeds, and says what it waits for.
-pub(crate) async fn until<F: Future<Output = Outcome<()>>>(
+pub(crate) async fn repeat<F: Future<Output = Outcome<()>>>(
     timeout: Duration,
     output: Output,
     step: impl Fn() -> F,
 ) -> Outcome<()> {
-    let (begun, mut told) = (Instant::now(), String::new());
-    while let Err(failure) = step().await {
-        if [Code::DiskFull, Code::Genesis].iter().any(|it| failure.code() == it.text()) {
-            return Err(failure);
-        }
-        let cause = failure.placed_cause();
-        if begun.elapsed() >= timeout {
-            return Err(waiting(cause).hint("run the same command again to resume"));
-        }
-        if cause != told {
-            output.note(&format!("waiting: {cause}"));
-            told = cause;
-        }
-        tokio::time::sleep(PAUSE).await;
-    }
-    Ok(())
+    until_told(timeout, output, "run the same command again to resume", || async {
+        step().await.map_err(|failure| {
+            let is_final =
+                [Code::DiskFull, Code::Genesis].iter().any(|code| failure.code() == code.text());
+            if is_final { failure.into() } else { NotYet(failure) }
+        })
+    })
+    .await
 }
 
 fn waiting(cause: String) -> Failure {

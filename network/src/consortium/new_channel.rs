@@ -11,6 +11,7 @@ use carecord_proto::block;
 use carecord_proto::common::{Block, ConfigGroup};
 use carecord_proto::msp::MspConfig;
 use carecord_proto::protos::AnchorPeer;
+use carecord_wait::{NotYet, until};
 use prost::Message;
 
 use crate::admin::configuring::{Current, consenters};
@@ -18,14 +19,11 @@ use crate::admin::participation;
 use crate::base::topology::Topology;
 use crate::codes::Code;
 use crate::consortium::homes::config::Wanted;
-use crate::error::{Failure, Outcome};
+use crate::error::{Failure, Outcome, Symptom};
 use crate::session::Session;
 use crate::state::{ChannelEntry, NetworkFile, NodeEntry, OrganisationEntry, replace_file};
 
 const NONCE_BYTES: usize = 24;
-const POLL: Duration = Duration::from_millis(50);
-/// What an orderer says of a channel that it is on.
-const JOINED: &str = "channel already exists";
 
 /// Makes the channel, and waits until all its nodes serve it; may be repeated until it stands in the network's file.
 pub async fn create_channel(
@@ -41,7 +39,7 @@ pub async fn create_channel(
     for name in &entry.orderers {
         match participation::join(session, session.file().node(name)?, &block.encode_to_vec()) {
             // An earlier try got as far as this, with the same block.
-            Err(failure) if failure.cause().contains(JOINED) => {}
+            Err(failure) if failure.shows(Symptom::AlreadyJoined) => {}
             joined => joined?,
         }
     }
@@ -186,11 +184,8 @@ async fn served(
     channel: &str,
     deadline: Instant,
 ) -> Outcome<()> {
-    loop {
-        match crate::chain::tip(session, node, channel).await {
-            Ok(_) => return Ok(()),
-            Err(failure) if Instant::now() >= deadline => return Err(failure),
-            Err(_) => tokio::time::sleep(POLL).await,
-        }
-    }
+    until(deadline, || async {
+        crate::chain::tip(session, node, channel).await.map(drop).map_err(NotYet)
+    })
+    .await
 }

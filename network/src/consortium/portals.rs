@@ -10,12 +10,13 @@ mod tls;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use carecord_monitoring::Registry;
 use carecord_monitoring::operations::{Probe, serve_within};
 use carecord_portal::standby::Active;
 use carecord_portal::{CONNECTIONS, Config, Portal};
+use carecord_wait::{holds, until_blocking};
 
 use crate::base::process::Process;
 use crate::base::supervisor;
@@ -32,7 +33,6 @@ const CONFIG_FILE: &str = "portal.toml";
 const PATIENCE: Duration = Duration::from_secs(10);
 /// A supervisor may wait before it restarts a process.
 const RESTART_TIMEOUT: Duration = Duration::from_secs(60);
-const POLL: Duration = Duration::from_millis(10);
 /// Connections that wait to be accepted.
 const BACKLOG: u32 = 4_096;
 
@@ -156,14 +156,8 @@ impl Home {
     }
 
     fn wait_for_supervisor(&self) -> Outcome<()> {
-        let deadline = Instant::now() + RESTART_TIMEOUT;
-        while !self.runs() {
-            if Instant::now() > deadline {
-                return Err(supervisor::not_restarted(&self.unit()).at("the portal"));
-            }
-            std::thread::sleep(POLL);
-        }
-        Ok(())
+        let not_restarted = || supervisor::not_restarted(&self.unit()).at("the portal");
+        until_blocking(RESTART_TIMEOUT, || holds(self.runs(), not_restarted))
     }
 
     /// Ends its process, unless a supervisor would restart it.

@@ -2,6 +2,8 @@
 
 use std::time::{Duration, Instant};
 
+use carecord_wait::{NotYet, until};
+
 use crate::admin::configuring::{self, Change, consenters, organisation};
 use crate::codes::Code;
 use crate::consortium::reconfiguration;
@@ -10,8 +12,6 @@ use crate::host::bringup::moves::{Move, noted};
 use crate::session::Session;
 use crate::state::ChannelEntry;
 
-const PAUSE: Duration = Duration::from_millis(250);
-
 /// Tells the channels, whose nodes run.
 pub(crate) async fn announce(session: &Session, moves: &[Move], patience: Duration) -> Outcome<()> {
     let deadline = Instant::now() + patience;
@@ -19,12 +19,10 @@ pub(crate) async fn announce(session: &Session, moves: &[Move], patience: Durati
         let nodes = configuring::nodes_of(session, channel);
         for one in moves.iter().filter(|one| nodes.iter().any(|node| node.name == one.node)) {
             // The orderers were just started, and may have no leader yet.
-            while let Err(failure) = announce_on(one, session, channel, patience).await {
-                if Instant::now() >= deadline {
-                    return Err(failure);
-                }
-                tokio::time::sleep(PAUSE).await;
-            }
+            until(deadline, || async {
+                announce_on(one, session, channel, patience).await.map_err(NotYet)
+            })
+            .await?;
         }
     }
     // A note that stays does no harm: all of it is found done the next time.

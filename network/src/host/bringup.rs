@@ -44,7 +44,9 @@ pub use deploy::deploy;
 pub(crate) use files::{save, user_entry};
 pub(crate) use genesis::settings as genesis_settings;
 pub use health::get as http_get;
-pub(crate) use health::{LIVENESS, degraded, healthy, live, service_healthy};
+pub(crate) use health::{
+    CATCHING_UP, LIVENESS, degraded, healthy, is_catching_up, live, service_healthy,
+};
 pub use init::init;
 pub(crate) use init::init_demo;
 pub use newcomer::{add_nodes, add_organisation};

@@ -84,7 +84,7 @@ impl CatchUp {
     /// Fails with the reason until the component has caught up.
     pub(crate) fn health(&self) -> Result<(), String> {
         let reason = self.reason.lock();
-        reason.as_ref().map_or(Ok(()), |it| Err(format!("catching up after a restore: {it}")))
+        reason.as_ref().map_or(Ok(()), |it| Err(format!("{}: {it}", super::bringup::CATCHING_UP)))
     }
 
     /// Records the certificates that were issued and revoked since the backup.

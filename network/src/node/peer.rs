@@ -69,12 +69,15 @@ pub(super) async fn run(
     let revocations = super::revoked_clients::on_channels(&config.msp_id, channels.clone());
     let beside = observed.serve(config, &identity, "peer", health, revocations).await?;
     let node = (&*peer as &dyn Renewable, &identity, beside.as_slice());
+    let mut configurations = super::configurations::Configurations::new(path, &peer);
     let ended = tokio::select! {
         ended = watch::until_end(config, node, &channels, &observed.certificates) => ended,
         never = catch_up.peer(&peer, &vault).then(|()| std::future::pending()) => never,
         never = progress::watch(path, &observed.liveness, async || positions(&peer).await) => match never {},
+        never = configurations.follow() => match never {},
         reason = peer.failed() => Err(stopped(&config.name, &std::io::Error::other(reason))),
     };
+    configurations.finish().await;
     handle.stop(GRACE).await;
     ended
 }

@@ -3,11 +3,11 @@
 use std::fs;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use carecord_ca::client::{Client, Credential, EnrollOptions, Registration};
+use carecord_wait::eventually_blocking;
 
-const PATIENCE: Duration = Duration::from_secs(30);
 /// How often the service is killed.
 const ROUNDS: u64 = 6;
 /// Enrolments under way when it is killed.
@@ -44,11 +44,7 @@ fn serve(root: &Path, client: &Client) -> Child {
         .stderr(Stdio::null())
         .spawn()
         .unwrap();
-    let deadline = Instant::now() + PATIENCE;
-    while client.cainfo().is_err() {
-        assert!(Instant::now() < deadline, "the CA does not answer");
-        std::thread::sleep(Duration::from_millis(20));
-    }
+    eventually_blocking(|| client.cainfo());
     child
 }
 

@@ -10,6 +10,7 @@ use carecord_health::ids::MspId;
 use carecord_health::records::OPENED_MAX;
 use carecord_health::vocabulary::Purpose;
 use carecord_sdk::vault::Vault;
+use carecord_wait::eventually;
 use futures::{StreamExt, stream};
 
 use crate::support::{Running, binary};
@@ -179,16 +180,13 @@ async fn a_record_opens_from_a_copy_while_its_hospital_is_silent_also_in_a_task_
 /// Waits until two vaults have a content.
 async fn copied(session: &Session, cid: &str) {
     let user = session.file().user("alice").unwrap();
-    for _ in 0..600 {
+    eventually(|| async {
         let mut copies = 0;
         for (org, peer) in session.peers(user, "care").unwrap().iter() {
             let vault = Vault::new(peer, org, "care", session.signer(user).unwrap());
             copies += usize::from(vault.get(cid).await.is_ok());
         }
-        if copies > 1 {
-            return;
-        }
-        tokio::time::sleep(std::time::Duration::from_millis(100)).await;
-    }
-    panic!("it was not copied");
+        copies > 1
+    })
+    .await;
 }

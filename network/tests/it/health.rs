@@ -5,6 +5,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 
 use carecord::process::Process;
+use carecord_wait::eventually_blocking;
 use rustix::process::{Pid, Signal, kill_process};
 
 use crate::growth::{Frozen, session};
@@ -133,10 +134,12 @@ fn assert_clean_end_after(signal: Signal) {
     let dir = cache.path().join(format!("demo-{}", demo.id()));
     // The demo then runs commands on other threads, which write to its directory.
     let journal = dir.join("demo/progress.json");
-    while !std::fs::read_to_string(&journal).is_ok_and(|steps| steps.contains("users")) {
-        assert!(demo.try_wait().unwrap().is_none());
-        std::thread::sleep(std::time::Duration::from_millis(20));
-    }
+    eventually_blocking(|| {
+        let has_users =
+            std::fs::read_to_string(&journal).is_ok_and(|steps| steps.contains("users"));
+        assert!(has_users || demo.try_wait().unwrap().is_none());
+        has_users
+    });
     let file = carecord::state::NetworkDir::new(&dir).unwrap().read().unwrap();
     let nodes = Vec::from_iter(file.nodes.iter().filter_map(|it| Process::of_file(&it.pid_file)));
     assert_eq!(nodes.len(), 7);

@@ -13,8 +13,8 @@ use std::net::TcpListener;
 use std::path::PathBuf;
 use std::process::{Command, Output};
 use std::sync::atomic::{AtomicU16, Ordering};
-use std::time::{Duration, Instant};
 
+use carecord_wait::eventually_blocking;
 use serde_json::Value;
 
 /// Below the ports that whole networks choose.
@@ -120,11 +120,7 @@ impl Hosts {
     /// Waits until `holds`.
     #[track_caller]
     fn until(&self, holds: impl Fn() -> bool) {
-        let deadline = Instant::now() + Duration::from_secs(60);
-        while !holds() {
-            assert!(Instant::now() < deadline, "it did not come about");
-            std::thread::sleep(Duration::from_millis(100));
-        }
+        eventually_blocking(holds);
     }
 }
 

@@ -4,9 +4,9 @@ use std::fs;
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::time::{Duration, Instant};
 
 use carecord_proto::testdata;
+use carecord_wait::eventually_blocking;
 use rand::distr::{Alphanumeric, SampleString};
 
 use crate::support::{self, Running};
@@ -49,9 +49,6 @@ organisation = "HospitalA"
 
 /// Length of the values that fill a disk; two fit into a disk that nearly is full, 100 do not.
 const VALUE_BYTES: usize = 60_000;
-
-/// How long a node may take to end after its disk is full.
-const PATIENCE: Duration = Duration::from_secs(20);
 
 /// What a command printed and how it ended.
 #[derive(Debug)]
@@ -141,11 +138,7 @@ impl Place {
         let pid = fs::read_to_string(self.node(node, "pid_file")).expect("it ran");
         let status = format!("/proc/{}/status", pid.trim());
         let runs = || fs::read_to_string(&status).is_ok_and(|text| !text.contains("State:\tZ"));
-        let begun = Instant::now();
-        while runs() {
-            assert!(begun.elapsed() < PATIENCE, "{node} does not end");
-            std::thread::sleep(PATIENCE / 100);
-        }
+        eventually_blocking(|| !runs());
     }
 
     /// How many processes run for this place.

@@ -1,5 +1,7 @@
 //! The ordering service, administered while it runs.
 
+use carecord_wait::eventually_blocking;
+
 use crate::support::{Running, carecord, failure, json};
 
 fn leaders(dir: &str) -> Vec<String> {
@@ -72,15 +74,10 @@ fn standing(dir: &str, node: &str) -> (String, String) {
 }
 
 fn becomes(dir: &str, node: &str, wanted: (&str, &str)) {
-    let mut last = Default::default();
-    for _ in 0..200 {
-        last = standing(dir, node);
-        if (&*last.0, &*last.1) == wanted {
-            return;
-        }
-        std::thread::sleep(std::time::Duration::from_millis(50));
-    }
-    panic!("{node} is to be {wanted:?}, but is {last:?}");
+    eventually_blocking(|| {
+        let now = standing(dir, node);
+        if (&*now.0, &*now.1) == wanted { Ok(()) } else { Err(format!("{node} is {now:?}")) }
+    });
 }
 
 fn nodes(dir: &str) -> Vec<serde_json::Value> {
@@ -150,11 +147,7 @@ impl Supervised {
                 command.args(["node", "run", "orderer", "--config", &config]).spawn().unwrap(),
             );
         }
-        let since = std::time::Instant::now();
-        while let Err(error) = network.attempt("chaincode invoke --as client-a bench put ready 1") {
-            assert!(since.elapsed().as_secs() < 60, "{error}");
-            std::thread::sleep(std::time::Duration::from_millis(200));
-        }
+        eventually_blocking(|| network.attempt("chaincode invoke --as client-a bench put ready 1"));
     }
 }
 

@@ -1,8 +1,7 @@
 //! Renewal and revocation with encrypted CA keys.
 
-use std::time::{Duration, Instant};
-
 use carecord::clock::now_unix_s;
+use carecord_wait::eventually_blocking;
 
 use crate::support::{Running, binary};
 
@@ -30,11 +29,7 @@ fn nodes_without_a_ca_node_renew_with_encrypted_ca_keys() {
     network.attempt("cert check --within 100d").unwrap_err();
 
     up_with_passphrase(&network, &[]);
-    let deadline = Instant::now() + Duration::from_secs(120);
-    while let Err(said) = network.attempt("cert check --within 100d") {
-        assert!(Instant::now() < deadline, "{said}");
-        std::thread::sleep(Duration::from_secs(1));
-    }
+    eventually_blocking(|| network.attempt("cert check --within 100d"));
 }
 
 #[test]

@@ -2,10 +2,11 @@
 
 use std::fs;
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use carecord::bringup::http_get;
 use carecord::state::NetworkDir;
+use carecord_wait::eventually_blocking;
 
 use crate::support::Running;
 
@@ -33,12 +34,10 @@ fn a_witness_that_starts_on_an_old_ledger_recovers_records_that_moved_in_since()
     fs::rename(&snapshot, &data).unwrap();
     network.attempt("node restart insurer --force --timeout 6").unwrap_err();
     let file = NetworkDir::new(dir).unwrap().read().unwrap();
-    let deadline = Instant::now() + Duration::from_secs(120);
     let scrape = || http_get(file.node("insurer").unwrap(), "/metrics").map(|it| it.1);
-    while !scrape().is_ok_and(|it| it.contains("\ncarecord_vault_unchecked_channels 2\n")) {
-        assert!(Instant::now() < deadline, "the vault takes an old ledger for complete");
-        std::thread::sleep(Duration::from_millis(200));
-    }
+    eventually_blocking(|| {
+        scrape().is_ok_and(|it| it.contains("\ncarecord_vault_unchecked_channels 2\n"))
+    });
     // Every start shows that count for a moment. It must stay while the ledger is old.
     std::thread::sleep(Duration::from_secs(5));
     assert!(scrape().unwrap().contains("\ncarecord_vault_unchecked_channels 2\n"));
@@ -47,10 +46,7 @@ fn a_witness_that_starts_on_an_old_ledger_recovers_records_that_moved_in_since()
     // A comparison fetches the ciphertexts after the key shares.
     let cid = added["record"]["cid"].as_str().unwrap();
     let ciphertext = data.join("vault/contents").join(&cid[cid.len() - 2..]).join(cid);
-    while !ciphertext.exists() {
-        assert!(Instant::now() < deadline, "the vault has not recovered the record");
-        std::thread::sleep(Duration::from_millis(200));
-    }
+    eventually_blocking(|| ciphertext.exists());
     let repaired = network.run("home repair");
     assert_eq!([0, 1, 2].map(|at| repaired["vaults"][at]["recovered"].as_u64()), [Some(0); 3]);
 }

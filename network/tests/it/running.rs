@@ -1,5 +1,7 @@
 //! A network that runs: seven processes would be the same, five are quicker.
 
+use carecord_wait::eventually_blocking;
+
 use crate::support::{Running, carecord, failure, json, text};
 
 #[test]
@@ -129,11 +131,10 @@ fn a_taken_port_is_named_with_the_node_that_wanted_it() {
 
 /// A node that was away fetches what it missed.
 fn wait_for(dir: &str, wanted: &[u64]) {
-    let deadline = std::time::Instant::now() + std::time::Duration::from_secs(30);
-    while heights(dir) != wanted {
-        assert!(std::time::Instant::now() < deadline, "{:?}, not {wanted:?}", heights(dir));
-        std::thread::sleep(std::time::Duration::from_millis(50));
-    }
+    eventually_blocking(|| {
+        let heights = heights(dir);
+        if heights == wanted { Ok(()) } else { Err(heights) }
+    });
 }
 
 fn heights(dir: &str) -> Vec<u64> {

@@ -14,6 +14,7 @@ use carecord_proto::etcdraft::ConfigMetadata;
 use carecord_proto::msp::{FabricMspConfig, MspConfig};
 use carecord_proto::orderer::deliver_response::Type;
 use carecord_proto::orderer::{SeekInfo, SeekPosition, SeekSpecified, seek_position};
+use carecord_wait::eventually;
 use prost::Message;
 use tokio_stream::StreamExt;
 
@@ -80,13 +81,7 @@ impl Load {
     /// Waits until some more were accepted, so that whatever lies between two calls happened under load.
     async fn goes_on(&self) {
         let before = self.accepted.load(Ordering::SeqCst);
-        for _ in 0..600 {
-            if self.accepted.load(Ordering::SeqCst) >= before + BETWEEN {
-                return;
-            }
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
-        panic!("no {BETWEEN} more accepted within thirty seconds");
+        eventually(|| async { self.accepted.load(Ordering::SeqCst) >= before + BETWEEN }).await;
     }
 }
 

@@ -3,20 +3,14 @@
 use std::time::Duration;
 
 use carecord_proto::common::Status;
+use carecord_wait::eventually;
 
 use crate::harness::{Cluster, Draft};
 use crate::updating::{edit_raft, edited, send, signed};
 
 /// The leader among the nodes other than `gone`.
 async fn leader_without(cluster: &Cluster, gone: usize) -> usize {
-    for _ in 0..400 {
-        let leader = cluster.leader().await;
-        if leader != gone {
-            return leader;
-        }
-        tokio::time::sleep(Duration::from_millis(25)).await;
-    }
-    panic!("node {gone} does not hand over");
+    eventually(|| async { Some(cluster.leader().await).filter(|leader| *leader != gone) }).await
 }
 
 async fn remove(cluster: &Cluster, gone: usize) -> (Status, String) {

@@ -11,6 +11,7 @@ use carecord_proto::orderer::seek_info::SeekBehavior;
 use carecord_proto::orderer::{
     SeekInfo, SeekNewest, SeekOldest, SeekPosition, SeekSpecified, seek_position,
 };
+use carecord_wait::eventually;
 
 use crate::harness::{CHANNEL, Cluster, Draft, Org, now, validity};
 
@@ -157,19 +158,14 @@ pub(crate) async fn one(
     number: Option<u64>,
 ) -> Block {
     let at = || number.map_or_else(newest, specified);
-    let mut last = Vec::new();
-    for _ in 0..400 {
+    eventually(|| async {
         let wanted = seek(user, CHANNEL, now(), at(), at());
-        let (mut blocks, statuses) = deliver(cluster, index, vec![wanted]).await;
-        if !blocks.is_empty() {
-            return blocks.remove(0);
-        }
+        let (blocks, statuses) = deliver(cluster, index, vec![wanted]).await;
         // While there is no leader nobody is served (row D9).
-        assert_eq!(statuses, [Status::ServiceUnavailable]);
-        last = statuses;
-        tokio::time::sleep(std::time::Duration::from_millis(25)).await;
-    }
-    panic!("no block within ten seconds: {last:?}");
+        assert!(!blocks.is_empty() || statuses == [Status::ServiceUnavailable], "{statuses:?}");
+        blocks.into_iter().next()
+    })
+    .await
 }
 
 /// The first `height` blocks of a node.

@@ -19,6 +19,7 @@ use carecord_orderer::Orderer;
 use carecord_proto::common::{Block, Envelope};
 use carecord_proto::etcdraft::Consenter;
 use carecord_proto::orderer::BroadcastResponse;
+use carecord_wait::eventually;
 use tempfile::TempDir;
 use tonic::transport::Channel;
 
@@ -137,32 +138,23 @@ impl Cluster {
 
     /// Waits until the running nodes agree on a leader that is one of them; answers its index.
     pub(crate) async fn leader(&self) -> usize {
-        for _ in 0..400 {
-            for (index, node) in self.nodes.iter().enumerate() {
-                let leads = |orderer: &Orderer| {
-                    orderer.statuses().channels().first().is_some_and(|c| c.is_leader)
-                };
-                if node.running.as_ref().is_some_and(leads) {
-                    return index;
-                }
-            }
-            tokio::time::sleep(Duration::from_millis(25)).await;
-        }
-        panic!("no leader within ten seconds");
+        let leads =
+            |orderer: &Orderer| orderer.statuses().channels().first().is_some_and(|c| c.is_leader);
+        eventually(|| async {
+            self.nodes.iter().position(|node| node.running.as_ref().is_some_and(leads))
+        })
+        .await
     }
 
     /// Waits until every running node has this many blocks.
     pub(crate) async fn wait_height(&self, height: u64) {
-        for _ in 0..400 {
-            let mut running = self.nodes.iter().filter_map(|node| node.running.as_ref());
-            if running.all(|orderer| {
-                orderer.statuses().channels().first().is_none_or(|c| c.height >= height)
-            }) {
-                return;
-            }
-            tokio::time::sleep(Duration::from_millis(25)).await;
-        }
-        panic!("not all nodes reached height {height} within ten seconds");
+        let has_reached = |orderer: &Orderer| {
+            orderer.statuses().channels().first().is_none_or(|c| c.height >= height)
+        };
+        eventually(|| async {
+            self.nodes.iter().filter_map(|node| node.running.as_ref()).all(has_reached)
+        })
+        .await;
     }
 
     pub(crate) fn height(&self, index: usize) -> u64 {
@@ -284,9 +276,7 @@ pub(crate) fn brief_validity() -> Validity {
 }
 
 pub(crate) async fn outlive(validity: Validity) {
-    while now() <= validity.not_after {
-        tokio::time::sleep(Duration::from_millis(100)).await;
-    }
+    eventually(|| async { now() > validity.not_after }).await;
 }
 
 pub(crate) fn now() -> i64 {

@@ -8,6 +8,7 @@ use carecord_proto::common::{
     Block, BlockData, ConfigEnvelope, ConfigGroup, Envelope, Payload, Status,
 };
 use carecord_proto::orderer::BatchSize;
+use carecord_wait::eventually;
 use prost::Message;
 
 use crate::harness::{Answer, Ask, CHANNEL, Cluster, Draft};
@@ -63,15 +64,15 @@ async fn limit(cluster: &Cluster, most: u32) -> Envelope {
 
 /// Waits until what a node says of the channel has all of `words`.
 async fn tells(cluster: &Cluster, index: usize, words: &[&str]) {
-    let mut last = String::new();
-    for _ in 0..400 {
-        last = cluster.ask(index, of_channel("GET")).await.text();
-        if words.iter().all(|word| last.contains(word)) {
-            return;
+    eventually(|| async {
+        let said = cluster.ask(index, of_channel("GET")).await.text();
+        if words.iter().all(|word| said.contains(word)) {
+            Ok(())
+        } else {
+            Err((index, words, said))
         }
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
-    panic!("node {index} never told {words:?}, but {last}");
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -151,12 +152,7 @@ async fn a_channel_on_its_way_out_can_be_neither_joined_nor_changed_nor_removed_
     }
     let shown = cluster.ask(0, of_channel("GET")).await;
     assert!(shown.status == 200 && shown.text().contains("\"height\":0"), "{}", shown.text());
-    for _ in 0..1_000 {
-        if cluster.ask(0, of_channel("GET")).await.status == 404 {
-            break;
-        }
-        tokio::time::sleep(Duration::from_millis(20)).await;
-    }
+    eventually(|| async { cluster.ask(0, of_channel("GET")).await.status == 404 }).await;
     assert_eq!(cluster.ask(0, join(&genesis)).await.status, 201, "nothing stands in the way");
 }
 

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use carecord_proto::common::{Block, Envelope, Status};
 use carecord_proto::etcdraft::Consenter;
+use carecord_wait::eventually;
 use prost::Message;
 
 use crate::harness::{Ask, CHANNEL, Cluster, Draft};
@@ -19,15 +20,15 @@ pub(crate) async fn told(cluster: &Cluster, index: usize) -> String {
 
 /// Waits until what a node says of its part in the channel has all of `words`.
 pub(crate) async fn tells(cluster: &Cluster, index: usize, words: &[&str]) {
-    let mut last = String::new();
-    for _ in 0..400 {
-        last = told(cluster, index).await;
-        if words.iter().all(|word| last.contains(word)) {
-            return;
+    eventually(|| async {
+        let said = told(cluster, index).await;
+        if words.iter().all(|word| said.contains(word)) {
+            Ok(())
+        } else {
+            Err((index, words, said))
         }
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
-    panic!("node {index} never told {words:?}, but {last}");
+    })
+    .await;
 }
 
 pub(crate) async fn order(cluster: &Cluster, index: usize, count: usize) {
@@ -39,17 +40,12 @@ pub(crate) async fn order(cluster: &Cluster, index: usize, count: usize) {
 
 /// Sends an envelope, again while there is no leader, as a client does.
 pub(crate) async fn ordered(cluster: &Cluster, index: usize, envelope: Envelope) {
-    let mut last = String::new();
-    for _ in 0..200 {
+    eventually(|| async {
         let (status, info) = send(cluster, index, envelope.clone()).await;
-        if status == Status::Success {
-            return;
-        }
-        assert_eq!(status, Status::ServiceUnavailable, "{info}");
-        last = info;
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
-    panic!("not ordered within ten seconds: {last}");
+        assert!(matches!(status, Status::Success | Status::ServiceUnavailable), "{info}");
+        if status == Status::Success { Ok(()) } else { Err(info) }
+    })
+    .await;
 }
 
 /// Changes the consenters by an update through `index`, and waits until it is in force there.
@@ -62,13 +58,7 @@ async fn change(cluster: &Cluster, index: usize, edit: impl Fn(&mut Vec<Consente
     let update =
         edited(cluster, index, |root| edit_raft(root, |raft| raft.consenters = wanted.clone()));
     ordered(cluster, index, signed(&update.await, &[&cluster.orderers.admin()])).await;
-    for _ in 0..200 {
-        if consenters(cluster, index).await == wanted {
-            return;
-        }
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
-    panic!("not in force within ten seconds");
+    eventually(|| async { consenters(cluster, index).await == wanted }).await;
 }
 
 /// Whom the configuration names that is in force at `index`.

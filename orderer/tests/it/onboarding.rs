@@ -2,6 +2,7 @@
 
 use carecord_orderer::{Import, StoredChain, resume_restored};
 use carecord_proto::common::{Block, OrdererAddresses, Status};
+use carecord_wait::eventually;
 use prost::Message;
 
 use crate::deliver::all;
@@ -83,18 +84,18 @@ impl Service {
 
     /// Waits until `index` refuses an envelope for this reason. It must accept none meanwhile.
     async fn refuses(&self, index: usize, reason: &str) {
-        let mut said = String::new();
-        for _ in 0..400 {
+        eventually(|| async {
             let envelope = Draft::default().signed_by(&self.cluster.user());
             let (status, info) = send(&self.cluster, index, envelope).await;
             assert_eq!(status, Status::ServiceUnavailable, "{info}");
             if info.starts_with("CR-ORD-002: ") && info.contains(reason) {
-                return assert!(told(&self.cluster, index).await.contains("onboarding"));
+                Ok(())
+            } else {
+                Err(info)
             }
-            said = info;
-            tokio::time::sleep(std::time::Duration::from_millis(50)).await;
-        }
-        panic!("node {index} never said {reason:?}, but {said}");
+        })
+        .await;
+        assert!(told(&self.cluster, index).await.contains("onboarding"));
     }
 }
 

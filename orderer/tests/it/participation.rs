@@ -2,6 +2,7 @@
 
 use carecord_proto::block;
 use carecord_proto::common::{Block, BlockMetadata};
+use carecord_wait::eventually;
 use prost::Message;
 
 use crate::harness::{Answer, Ask, CHANNEL, Cluster};
@@ -95,14 +96,11 @@ async fn a_channel_is_removed_stays_removed_and_can_be_joined_again() {
     let genesis = cluster.genesis().clone();
     let removed = cluster.ask(0, of_channel("DELETE")).await;
     assert_eq!((removed.status, removed.text().as_str()), (204, ""));
-    let mut list = String::new();
-    for _ in 0..100 {
-        list = cluster.ask(0, Ask::new("GET", CHANNELS)).await.text();
-        if list.contains("null}") {
-            break;
-        }
-        tokio::time::sleep(std::time::Duration::from_millis(20)).await;
-    }
+    let list = eventually(|| async {
+        let list = cluster.ask(0, Ask::new("GET", CHANNELS)).await.text();
+        if list.contains("null}") { Ok(list) } else { Err(list) }
+    })
+    .await;
     assert_eq!(list, "{\"systemChannel\":null,\"channels\":null}\n");
     assert!(!cluster.nodes[0].data().join(CHANNEL).exists());
 

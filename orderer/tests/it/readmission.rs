@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use carecord_wait::eventually;
+
 use crate::harness::Cluster;
 use crate::membership::{order, tells, told};
 
@@ -12,11 +14,11 @@ async fn acquainted(count: usize) -> Cluster {
     order(&cluster, 0, 2).await;
     cluster.wait_height(3).await;
     let knows_all = |pins: String| pins.matches("incarnation").count() == count - 1;
-    while !cluster.nodes.iter().all(|it| {
-        std::fs::read_to_string(channel(it.data()).join("pins.json")).is_ok_and(knows_all)
-    }) {
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
+    let pins = |data| std::fs::read_to_string(channel(data).join("pins.json"));
+    eventually(|| async {
+        cluster.nodes.iter().all(|node| pins(node.data()).is_ok_and(knows_all))
+    })
+    .await;
     cluster
 }
 
@@ -26,12 +28,7 @@ fn channel(data: &std::path::Path) -> std::path::PathBuf {
 
 async fn await_readmission(cluster: &Cluster, index: usize) {
     let file = channel(cluster.nodes[index].data()).join("readmitted.json");
-    let stored = async {
-        while !file.exists() {
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
-    };
-    tokio::time::timeout(Duration::from_secs(60), stored).await.expect("it is readmitted");
+    eventually(|| async { file.exists() }).await;
     tells(cluster, index, &["consenter", "active"]).await;
 }
 

@@ -11,6 +11,7 @@ use carecord_proto::orderer::{
     seek_position,
 };
 use carecord_proto::wellformed;
+use carecord_wait::eventually;
 use prost::Message;
 use tonic::codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
 use tonic::codegen::http::uri::PathAndQuery;
@@ -151,18 +152,14 @@ async fn d9_without_a_leader_only_those_who_accept_old_blocks_are_served() {
         cluster.stop_node(index).await;
     }
     let height = cluster.height(left);
-    let mut refused = false;
-    for _ in 0..100 {
+    // A lone node of three must not go on as if it led.
+    let blocks = eventually(|| async {
         let (blocks, statuses) =
             read_from(&cluster, left, &seek(SeekErrorResponse::Strict, height - 1)).await;
-        if statuses == [Status::ServiceUnavailable] {
-            assert_eq!(blocks.len(), 0);
-            refused = true;
-            break;
-        }
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
-    assert!(refused, "a lone node of three goes on as if it led");
+        if statuses == [Status::ServiceUnavailable] { Ok(blocks) } else { Err(statuses) }
+    })
+    .await;
+    assert_eq!(blocks.len(), 0);
     let (blocks, statuses) =
         read_from(&cluster, left, &seek(SeekErrorResponse::BestEffort, height - 1)).await;
     assert_eq!((blocks.len() as u64, statuses.as_slice()), (height, &[Status::Success][..]));

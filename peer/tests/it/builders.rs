@@ -1,6 +1,6 @@
 //! The external builder protocol, with builders that are shell scripts.
 
-use std::{fs, os::unix::fs::PermissionsExt, path::Path, sync::Arc, time::Duration};
+use std::{fs, os::unix::fs::PermissionsExt, path::Path, sync::Arc};
 
 use carecord_comm::{
     ClientTls, Endpoint, TlsIdentity, dial,
@@ -95,13 +95,7 @@ impl Host {
 }
 
 async fn eventually<T>(find: impl Fn() -> Option<T>) -> T {
-    for _ in 0..3_000 {
-        if let Some(found) = find() {
-            return found;
-        }
-        tokio::time::sleep(Duration::from_millis(20)).await;
-    }
-    panic!("it never happened");
+    carecord_wait::eventually(|| async { find() }).await
 }
 
 /// Registers at the address in `at`, with the certificate in `keys`.

@@ -9,6 +9,7 @@ use carecord_proto::lifecycle::{
     QueryInstalledChaincodesArgs, QueryInstalledChaincodesResult, chaincode_source,
 };
 use carecord_proto::protos::TxValidationCode;
+use carecord_wait::eventually;
 use flate2::{Compression, write::GzEncoder};
 use prost::Message;
 use tonic::Status;
@@ -301,13 +302,7 @@ async fn approvals_are_told_in_plain_text_by_every_peer_of_the_organisation() {
     // The organisation's other peer was given the approvals, as a member of the organisation's own collection.
     world.all_caught_up().await;
     let other = world.admin(0, 2);
-    for _ in 0..100 {
-        if approved(&other, "mischief", 1).await.is_ok() {
-            break;
-        }
-        tokio::time::sleep(std::time::Duration::from_millis(100)).await;
-    }
-    let told = approved(&other, "mischief", 1).await.expect("by the other peer");
+    let told = eventually(|| approved(&other, "mischief", 1)).await;
     assert_eq!(told.validation_parameter, first.validation_parameter);
     let text = answer(&world.client(0, 2), "mischief").await.expect_err("the package is absent");
     assert!(text.ends_with("exists, but chaincode is not installed"), "{text}");

@@ -18,6 +18,7 @@ use carecord_proto::protos::{
     TxValidationCode, collection_config, collection_policy_config, deliver_response::Type,
 };
 use carecord_proto::rwset::TxPvtRwSet;
+use carecord_wait::eventually;
 use prost::Message;
 use tonic::{Code, Status};
 
@@ -111,13 +112,7 @@ async fn has(world: &World, org: usize) -> bool {
 }
 
 async fn comes_to_have(world: &World, org: usize) {
-    for _ in 0..150 {
-        if has(world, org).await {
-            return;
-        }
-        tokio::time::sleep(Duration::from_millis(100)).await;
-    }
-    panic!("{} does not have the value", ORGS[org]);
+    eventually(|| has(world, org)).await;
 }
 
 fn holds(bytes: &[u8], text: &str) -> bool {
@@ -193,13 +188,7 @@ async fn a_member_that_was_away_is_given_what_it_missed() {
     world.caught_up(B).await;
     assert!(call(&world, B, &["get private", "wards", "later"]).await.is_err(), "nobody has it");
     world.peers[A].start().await;
-    for _ in 0..200 {
-        if call(&world, B, &["get private", "wards", "later"]).await.is_ok() {
-            return;
-        }
-        tokio::time::sleep(Duration::from_millis(100)).await;
-    }
-    panic!("B is not given what it missed");
+    eventually(|| call(&world, B, &["get private", "wards", "later"])).await;
 }
 
 #[tokio::test]
@@ -320,14 +309,15 @@ async fn after_a_purge_every_member_signs_that_it_has_nothing_and_no_file_has_it
     world.all_caught_up().await;
     let number = world.solo.height() - 1;
     for org in [A, B, C] {
-        let receipt = loop {
+        let receipt = eventually(|| async {
             let receipt = removal(&world, org, KEY).await.expect("signed");
-            if receipt.files_rewritten {
-                break receipt;
-            }
-            assert!(receipt.purge.is_some(), "the purge is known at once");
-            tokio::time::sleep(Duration::from_millis(500)).await;
-        };
+            assert!(
+                receipt.files_rewritten || receipt.purge.is_some(),
+                "the purge is known at once"
+            );
+            receipt.files_rewritten.then_some(receipt)
+        })
+        .await;
         let purge = receipt.purge.expect("the purge");
         assert_eq!((purge.block, purge.tx, purge.tx_id.as_str()), (number, 0, tx_id.as_str()));
         assert!(!receipt.value_held && !receipt.hash_in_state);

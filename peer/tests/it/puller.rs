@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use carecord_proto::block;
 use carecord_proto::common::{BlockMetadataIndex, Envelope};
+use carecord_wait::eventually;
 
 use crate::world::{CHANNEL, World};
 
@@ -77,13 +78,9 @@ async fn an_orderer_that_has_no_more_blocks_than_it_had_is_left_for_one_that_has
     let channel = world.peer(0).channel(CHANNEL).expect("joined");
     tokio::time::sleep(Duration::from_secs(1)).await;
     assert_eq!(channel.ledger().height(), 1, "the stuck one is followed");
-    for _ in 0..40 {
-        if channel.ledger().height() == 2 {
-            return;
-        }
-        tokio::time::sleep(Duration::from_millis(500)).await;
-    }
-    panic!("the peer stays with an orderer that has nothing");
+    let probe = || async { carecord_wait::holds(channel.ledger().height() == 2, || ()) };
+    let moved_on = carecord_wait::until(Duration::from_secs(20), probe).await;
+    moved_on.expect("the peer leaves an orderer that has nothing");
 }
 
 #[tokio::test]
@@ -147,13 +144,7 @@ async fn a_peer_that_every_orderer_refuses_answers_nobody_until_one_serves_it_ag
 }
 
 async fn wait_until(holds: impl Fn() -> bool) {
-    for _ in 0..400 {
-        if holds() {
-            return;
-        }
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
-    panic!("it did not come to that in 20 s");
+    eventually(|| async { holds() }).await;
 }
 
 #[tokio::test]

@@ -7,6 +7,7 @@ use carecord_proto::protos::{
     QueryResponse, QueryResponseMetadata, Response, collection_config::Payload,
 };
 use carecord_proto::{hash::sha256, queryresult::Kv};
+use carecord_wait::eventually;
 use prost::Message;
 use serde_json::{Value, json};
 
@@ -70,15 +71,12 @@ async fn explain(client: &Client, collection: &str) -> Response {
 }
 
 async fn explained_when_ready(admin: &Client, collection: &str) -> Value {
-    for _ in 0..3_000 {
+    eventually(|| async {
         let told: Value =
             serde_json::from_slice(&explain(admin, collection).await.payload).unwrap();
-        if told["indexes"][0]["ready"] == true {
-            return told;
-        }
-        tokio::time::sleep(Duration::from_millis(20)).await;
-    }
-    panic!("the index is never built");
+        if told["indexes"][0]["ready"] == true { Ok(told) } else { Err(told) }
+    })
+    .await
 }
 
 #[tokio::test]

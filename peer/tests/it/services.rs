@@ -9,6 +9,7 @@ use carecord_proto::protos::{
     StateMetadataResult, TxValidationCode,
 };
 use carecord_proto::queryresult::{KeyModification, Kv};
+use carecord_wait::eventually;
 use prost::Message;
 use serde_json::json;
 
@@ -250,9 +251,7 @@ async fn s1_s5_a_service_that_is_away_or_breaks_fails_its_calls_and_no_others() 
     ends(call(&stage, b"ask late").await, "timeout expired while executing transaction");
     let registry = &stage.world.peers[0].config.metrics.registry;
     assert_eq!(registry.value(r#"chaincode_execute_timeouts{chaincode="puppet"}"#), Some(2.0));
-    while stage.puppet.told_late.lock().unwrap().is_empty() {
-        tokio::time::sleep(std::time::Duration::from_millis(20)).await;
-    }
+    eventually(|| async { !stage.puppet.told_late.lock().unwrap().is_empty() }).await;
     let late = stage.puppet.told_late.lock().unwrap().clone();
     assert!(late.starts_with("GET_STATE failed: transaction ID: "), "{late}");
     ends(late, ": no ledger context");

@@ -5,10 +5,11 @@ use std::time::Duration;
 use carecord_comm::{Endpoint, Presence, dial};
 use carecord_peer::RemoteNode;
 use carecord_proto::protos::TxValidationCode;
+use carecord_wait::eventually;
 use tokio::io::copy_bidirectional;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
-use tokio::time::{sleep, timeout};
+use tokio::time::timeout;
 
 use crate::solo::Mood;
 use crate::world::{PATIENCE, World};
@@ -129,10 +130,5 @@ async fn a_silent_node_is_found_again_without_anybodys_call() {
     timeout(PATIENCE, presence.silence()).await.expect("it is missed");
     assert!(presence.is_silent());
     line.is_cut.send_replace(false);
-    let found = async {
-        while presence.is_silent() {
-            sleep(Duration::from_millis(20)).await;
-        }
-    };
-    timeout(PATIENCE, found).await.expect("it is found");
+    eventually(|| async { !presence.is_silent() }).await;
 }

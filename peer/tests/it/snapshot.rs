@@ -1,7 +1,6 @@
 //! Snapshots over the wire: who may ask, what is made, and a peer that begins with one.
 
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
 use bytes::Bytes;
 use carecord_comm::protos::snapshot_client::SnapshotClient;
@@ -10,6 +9,7 @@ use carecord_proto::common::{SignatureHeader, Status as DeliverStatus};
 use carecord_proto::protos::{
     JoinBySnapshotStatus, SignedSnapshotRequest, SnapshotQuery, SnapshotRequest, TxValidationCode,
 };
+use carecord_wait::eventually;
 use prost::Message;
 use tonic::{Code, Status};
 
@@ -56,13 +56,8 @@ fn folder(node: &Node, block: u64) -> PathBuf {
 }
 
 async fn made(client: &Client, path: &Path) -> Snapshot {
-    for _ in 0..100 {
-        if path.exists() && pending(client).await.is_empty() {
-            return snapshot::verify(path).expect("whole");
-        }
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
-    panic!("no snapshot at {}", path.display());
+    eventually(|| async { path.exists() && pending(client).await.is_empty() }).await;
+    snapshot::verify(path).expect("whole")
 }
 
 async fn put(client: &Client, key: &str) -> u64 {
@@ -83,15 +78,12 @@ async fn begin_peer(world: &mut World, org: usize) {
 async fn join_from(admin: &Client, from: &str) {
     let join: [&[u8]; 2] = [b"JoinChainBySnapshot", from.as_bytes()];
     assert_eq!(peer_call(admin, "cscc", &join).await.status, 200);
-    for _ in 0..100 {
+    eventually(|| async {
         let status = peer_call(admin, "cscc", &[b"JoinBySnapshotStatus"]).await;
         assert_eq!(status.status, 200, "{status:?}");
-        if !JoinBySnapshotStatus::decode(status.payload).expect("a status").in_progress {
-            return;
-        }
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
-    panic!("the peer has not joined from {from}");
+        !JoinBySnapshotStatus::decode(status.payload).expect("a status").in_progress
+    })
+    .await;
 }
 
 #[tokio::test]
@@ -240,12 +232,6 @@ async fn a_members_peer_that_begins_with_a_snapshot_is_given_the_private_data_of
         let channel = world.peer(peer).channel(CHANNEL).expect("joined");
         channel.ledger().simulator("query").expect("it reads").get_private("mischief", "wards", KEY)
     };
-    for _ in 0..300 {
-        if matches!(value(3), Ok(Some(found)) if found == SECRET) {
-            assert!(value(4).is_err(), "its organisation is no member");
-            return;
-        }
-        tokio::time::sleep(Duration::from_millis(100)).await;
-    }
-    panic!("no member gave the value: {:?}", value(3));
+    eventually(|| async { matches!(value(3), Ok(Some(found)) if found == SECRET) }).await;
+    assert!(value(4).is_err(), "its organisation is no member");
 }

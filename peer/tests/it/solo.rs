@@ -2,7 +2,6 @@
 
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
 
 use bytes::Bytes;
 use carecord_comm::orderer::atomic_broadcast_server::{AtomicBroadcast, AtomicBroadcastServer};
@@ -14,6 +13,7 @@ use carecord_proto::etcdraft::BlockMetadata;
 use carecord_proto::orderer::{
     BroadcastResponse, DeliverResponse, SeekInfo, deliver_response::Type, seek_position,
 };
+use carecord_wait::eventually;
 use prost::Message;
 use tokio::sync::{mpsc, watch};
 use tokio_stream::wrappers::ReceiverStream;
@@ -76,15 +76,7 @@ impl Solo {
 
     pub(crate) async fn serve(&self, address: &str) -> ServerHandle {
         let routes = Routes::new(AtomicBroadcastServer::new(self.clone()));
-        let mut tries = 0;
-        loop {
-            match Server::default().bind(address, routes.clone()).await {
-                Ok(handle) => return handle,
-                Err(error) if tries > 100 => panic!("{address}: {error}"),
-                Err(_) => tokio::time::sleep(Duration::from_millis(20)).await,
-            }
-            tries += 1;
-        }
+        eventually(|| Server::default().bind(address, routes.clone())).await
     }
 
     pub(crate) fn set_mood(&self, mood: Mood) {

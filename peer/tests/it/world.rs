@@ -22,6 +22,7 @@ use carecord_proto::lifecycle::{
 };
 use carecord_proto::msp::{MspConfig, SerializedIdentity};
 use carecord_proto::protos::{ApplicationPolicy, TxValidationCode, application_policy};
+use carecord_wait::eventually;
 use prost::Message;
 use tempfile::TempDir;
 
@@ -349,9 +350,7 @@ pub(crate) fn brief_validity() -> Validity {
 }
 
 pub(crate) async fn outlive(validity: Validity) {
-    while now() <= validity.not_after {
-        tokio::time::sleep(Duration::from_millis(100)).await;
-    }
+    eventually(|| async { now() > validity.not_after }).await;
 }
 
 pub(crate) fn now() -> i64 {

@@ -3,8 +3,8 @@
 use carecord_client::wallet::known_id;
 use carecord_health::identity::PublicSubject;
 use carecord_health::ids::Id;
-use carecord_health::office::Office;
 use carecord_health::vocabulary::Role;
+use carecord_sdk::health::calls;
 use tokio::runtime::Handle;
 
 use crate::Portal;
@@ -59,8 +59,8 @@ impl Caller {
         if !self.is_local || self.role != Role::Auditor {
             return Ok(false);
         }
-        let office: Office =
-            Handle::current().block_on(portal.folder.view().ledger.ask("office:Get", &[]))?;
+        let office =
+            Handle::current().block_on(portal.folder.view().ledger.call(calls::office::get()))?;
         Ok(office.officers.iter().any(|it| it.subject == self.id && it.approved_by.is_some()))
     }
 
@@ -73,7 +73,5 @@ impl Caller {
 
 pub(super) fn subject(portal: &Portal, id: &Id) -> Answer<PublicSubject> {
     let view = portal.folder.view();
-    Handle::current()
-        .block_on(view.ledger.ask("identity:Get", &[id.as_str()]))
-        .map_err(Refusal::gone)
+    Handle::current().block_on(view.ledger.call(calls::identity::get(id))).map_err(Refusal::gone)
 }

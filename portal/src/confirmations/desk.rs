@@ -3,6 +3,7 @@
 use carecord_client::record_numbers;
 use carecord_health::ids::Id;
 use carecord_health::vocabulary::Role;
+use carecord_sdk::health::calls;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::{Value, json};
@@ -61,7 +62,7 @@ pub(super) fn undo(portal: &Portal, caller: &Caller, Undo { patient }: Undo) -> 
     {
         stores.invitations.remove(|it| it.value.is_used_by(&patient))?;
         stores.waiting.remove(|it| it.id == patient)?;
-        submit(portal, "identity:UnconfirmPatient", &[patient.as_str()])?;
+        submit(portal, calls::identity::unconfirm_patient(&patient))?;
         portal.devices.sign_outs.enqueue_undo(link)?;
         record_numbers::unlink(&portal.home, &patient, by)?;
         drop(stores);

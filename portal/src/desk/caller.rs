@@ -4,6 +4,7 @@ use carecord_client::wallet::known_id;
 use carecord_health::error::ABSENT;
 use carecord_health::identity::PublicSubject;
 use carecord_health::ids::Id;
+use carecord_sdk::health::calls;
 use tokio::runtime::Handle;
 
 use super::user;
@@ -33,7 +34,7 @@ impl Portal {
     /// Blocks.
     pub(crate) fn registered_person(&self, id: &Id) -> Answer<PublicSubject> {
         let view = self.folder.view();
-        let found = Handle::current().block_on(view.ledger.ask("identity:Get", &[id.as_str()]));
+        let found = Handle::current().block_on(view.ledger.call(calls::identity::get(id)));
         found.map_err(|failure| if failure.is(ABSENT) { Refusal::Stranger } else { failure.into() })
     }
 }

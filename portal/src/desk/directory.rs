@@ -21,6 +21,7 @@ use carecord_health::error::ABSENT;
 use carecord_health::identity::PublicSubject;
 use carecord_health::ids::Id;
 use carecord_health::vocabulary::Role;
+use carecord_sdk::health::calls;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use tokio::runtime::Handle;
@@ -128,7 +129,7 @@ fn caller<'a>(portal: &'a Portal, view: &'a View, key: &Key) -> Answer<Caller<'a
 }
 
 fn registration(ledger: &Ledger, id: &Id) -> Outcome<Option<PublicSubject>> {
-    match Handle::current().block_on(ledger.ask("identity:Get", &[id.as_str()])) {
+    match Handle::current().block_on(ledger.call(calls::identity::get(id))) {
         Err(failure) if failure.is(ABSENT) => Ok(None),
         found => found.map(Some),
     }

@@ -10,13 +10,13 @@ use aws_lc_rs::hmac;
 use carecord_client::error::{Failure, Outcome};
 use carecord_client::record_numbers::Link;
 use carecord_health::identity::SIGN_OUTS_MAX;
+use carecord_health::ids::Commitment;
 use carecord_health::ids::KeyHash;
-use serde_json::json;
+use carecord_sdk::health::calls;
 use tokio::sync::Mutex;
 
 use crate::ledger::Ledger;
 use crate::limits::{SIGN_OUT_RETRY, SIGN_OUT_WAIT};
-use crate::restored::RECORD_SIGN_OUTS;
 use crate::{Portal, json_file, members};
 
 /// Stands in for an id, to record that the account has reported a device as lost.
@@ -61,10 +61,11 @@ impl SignOuts {
     async fn submit(&self, ledger: &Ledger) -> Outcome<()> {
         let _alone = self.submitting.lock().await;
         for files in members::json_files(&self.queue)?.chunks(SIGN_OUTS_MAX) {
-            let digests: Outcome<Vec<String>> =
-                files.iter().map(|file| json_file::read_or_default(file)).collect();
-            let digests = json!(digests?).to_string();
-            ledger.change::<()>(RECORD_SIGN_OUTS, &[digests.as_str()]).await?;
+            let mut digests = Vec::new();
+            for file in files {
+                digests.extend(json_file::read_or_default::<Option<Commitment>>(file)?);
+            }
+            ledger.call(calls::identity::record_sign_outs(&digests)).await?;
             for file in files {
                 std::fs::remove_file(file).map_err(|error| Failure::file(file, &error))?;
             }

@@ -14,6 +14,7 @@ use carecord_proto::protos::TxValidationCode;
 use carecord_proto::rwset::TxRwSet;
 use carecord_proto::wellformed::open_envelope;
 use carecord_proto::{block, transaction};
+use carecord_sdk::health::calls;
 use tokio::runtime::Handle;
 
 use super::schedule::News;
@@ -39,7 +40,7 @@ pub(super) fn covers(portal: &Portal, patient: &Id) -> Outcome<bool> {
     if others.is_empty() {
         return Ok(true);
     }
-    let channel: String = wait_for(view.ledger.ask("homes:ChannelOf", &[patient.as_str()]))?;
+    let channel = wait_for(view.ledger.call(calls::homes::channel_of(patient)))?;
     Ok(others.iter().all(|it| it.channel != channel))
 }
 

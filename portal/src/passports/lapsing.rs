@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use carecord_client::error::Outcome;
-use carecord_health::passport::{CHECKED_MAX, CertifiedVersion};
+use carecord_health::passport::CHECKED_MAX;
+use carecord_sdk::health::calls;
 use futures::future::try_join_all;
-use serde_json::json;
 
 use super::{Certified, Revocation};
 use crate::ledger::Ledger;
@@ -53,9 +53,8 @@ async fn by_channel(
 async fn on_channel(ledger: &Ledger, passports: &[Passport]) -> Outcome<Vec<Revocation>> {
     let mut lapsed = Vec::new();
     for batch in passports.chunks(CHECKED_MAX) {
-        let versions = json!(Vec::from_iter(batch.iter().map(|(_, it)| &it.certifies)));
-        let ended: Vec<CertifiedVersion> =
-            ledger.ask("passport:Lapsed", &[&versions.to_string()]).await?;
+        let versions = Vec::from_iter(batch.iter().map(|(_, issued)| issued.certifies.clone()));
+        let ended = ledger.call(calls::passport::lapsed(&versions)).await?;
         let found = batch.iter().filter(|(_, it)| ended.contains(&it.certifies));
         lapsed.extend(found.map(|(revocation, _)| revocation.clone()));
     }

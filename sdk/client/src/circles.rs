@@ -7,6 +7,7 @@ use carecord_health::error as refusal;
 use carecord_health::identity::PublicSubject;
 use carecord_health::ids::Id;
 use carecord_sdk::Error;
+use carecord_sdk::health::calls;
 use carecord_sdk::health::{Person, register_person};
 use futures::future::join_all;
 
@@ -211,7 +212,7 @@ pub(crate) async fn known_here(
     id: &Id,
 ) -> Outcome<Option<PublicSubject>> {
     let ask = async || {
-        let proposal = person.contract().proposal("identity:Get").arguments([id.to_string()]);
+        let proposal = calls::identity::get(id).proposal(person.contract());
         proposal.organisations([&user.msp_id]).build()?.evaluate().await
     };
     match retry(ask).await {

@@ -43,6 +43,31 @@ pub enum Exit {
     Timeout = 7,
 }
 
+/// What a failure's code leaves open, and callers act on. It is read from an answer once, where that arrives (decision 105).
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[doc(hidden)]
+#[non_exhaustive]
+pub enum Symptom {
+    /// The orderer is on the channel already.
+    AlreadyJoined,
+    /// The channel does not admit the caller's certificate.
+    ChannelDenied,
+    /// The orderer cannot serve the channel, usually for lack of a leader.
+    NoLeader,
+    /// The orderer joins only channels that name it as a consenter.
+    NotAConsenter,
+    /// A vault has failed.
+    OfVault,
+    /// The endorsements of a committed transaction did not meet its policy.
+    PolicyUnmet,
+    /// The leader refuses a change that would leave too few live consenters.
+    QuorumLoss,
+    /// The caller has yet to be registered.
+    Unregistered,
+    /// A node's TLS certificate is not trusted.
+    UntrustedCertificate,
+}
+
 /// One failure, as it is shown to the user; boxed, because nearly every function may return one.
 #[derive(Debug, Clone)]
 pub struct Failure(Box<Said>);
@@ -57,6 +82,7 @@ struct Said {
     tx_id: Option<String>,
     pointer: Option<String>,
     missing: Option<Missing>,
+    symptom: Option<Symptom>,
     /// Absent if it is not known which writes came before the failure.
     effect: Option<Effect>,
 }
@@ -95,6 +121,7 @@ impl Failure {
             tx_id: None,
             pointer: None,
             missing: None,
+            symptom: None,
             effect: None,
         }))
     }
@@ -111,6 +138,19 @@ impl Failure {
     pub fn hint(mut self, hint: impl fmt::Display) -> Self {
         self.0.hint = Some(hint.to_string());
         self
+    }
+
+    /// Notes what the answer has shown.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn showing(mut self, symptom: Option<Symptom>) -> Self {
+        self.0.symptom = symptom;
+        self
+    }
+
+    #[doc(hidden)]
+    pub fn shows(&self, symptom: Symptom) -> bool {
+        self.0.symptom == Some(symptom)
     }
 
     /// Names the transaction that failed.

@@ -10,13 +10,14 @@ mod writers;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 use carecord::session::Session;
 use carecord::state::{NodeEntry, replace_file};
 use carecord::{chain, members};
+use carecord_wait::{holds, until};
 use serde_json::Value;
 
 use crate::chains::{self, Verdict};
@@ -46,7 +47,6 @@ pub(super) const HOSTS: [&str; 10] = [
 /// Of hospital A. It stays empty unless a check adds a peer there.
 pub(super) const SECOND_HOST: &str = "hospital-a2";
 const PATIENCE: Duration = Duration::from_secs(90);
-const POLL: Duration = Duration::from_millis(100);
 
 /// The hosts, which end with it.
 pub(super) struct Lab {
@@ -190,18 +190,14 @@ impl Lab {
 }
 
 async fn level(nodes: &[(&Session, &NodeEntry)]) -> Outcome<()> {
-    let deadline = Instant::now() + PATIENCE;
-    loop {
+    until(PATIENCE, || async {
         let mut heights = Vec::new();
         for (session, node) in nodes {
             heights.push((&node.name, chain::height(session, node, CHANNEL).await.ok()));
         }
-        if heights.iter().all(|(_, height)| height.is_some() && *height == heights[0].1) {
-            return Ok(());
-        }
-        if Instant::now() >= deadline {
-            return Err(Failure::new(Code::Short, format!("heights differ: {heights:?}")));
-        }
-        tokio::time::sleep(POLL).await;
-    }
+        let are_level =
+            heights.iter().all(|(_, height)| height.is_some() && *height == heights[0].1);
+        holds(are_level, || Failure::new(Code::Short, format!("heights differ: {heights:?}")))
+    })
+    .await
 }

@@ -20,13 +20,13 @@ use carecord::error::{Failure, Outcome};
 use carecord::session::{Session, from_sdk};
 use carecord_proto::protos::TxValidationCode;
 use carecord_sdk::{Contract, Deadlines, Error};
+use carecord_wait::{NotYet, until};
 
 use super::trial::{CHANNEL, Trial};
 
 const CHAINCODE: &str = "bench";
 /// Pause of a client after a failure, so that a network that is down is not flooded.
 const PAUSE: Duration = Duration::from_millis(50);
-const POLL: Duration = Duration::from_millis(10);
 /// Shorter than the SDK's own: a client whose peer was killed is to go on soon.
 const DEADLINES: Deadlines = Deadlines {
     evaluate: Duration::from_secs(5),
@@ -121,17 +121,18 @@ impl Load {
     /// Waits for `count` further VALID reports.
     pub(super) async fn wait_for(&self, count: u64, patience: Duration) -> Outcome<()> {
         let goal = self.valid() + count;
-        let deadline = Instant::now() + patience;
-        while self.valid() < goal {
-            let over = self.thread.as_ref().is_none_or(JoinHandle::is_finished);
-            if over || Instant::now() >= deadline {
-                let missing = goal - self.valid();
-                let errors = self.errors();
-                let cause = format!("{missing} of {count} acknowledgements did not come: {errors}");
-                return Err(Failure::new(Code::Short, cause));
+        until(patience, || async {
+            let is_over = self.thread.as_ref().is_none_or(JoinHandle::is_finished);
+            let missing = goal.saturating_sub(self.valid());
+            if missing == 0 {
+                return Ok(());
             }
-            tokio::time::sleep(POLL).await;
-        }
+            let cause =
+                format!("{missing} of {count} acknowledgements did not come: {}", self.errors());
+            let failure = Failure::new(Code::Short, cause);
+            Err(if is_over { failure.into() } else { NotYet(failure) })
+        })
+        .await?;
         Ok(())
     }
 

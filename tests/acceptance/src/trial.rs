@@ -15,6 +15,7 @@ use carecord::session::{Session, from_sdk, retry};
 use carecord::state::NodeEntry;
 use carecord_health::home;
 use carecord_sdk::{Contract, Error};
+use carecord_wait::{NotYet, holds, until};
 
 use super::Context;
 use super::program::{Program, Said};
@@ -31,8 +32,6 @@ const KILL_PATIENCE: Duration = Duration::from_secs(10);
 const LEADER_PATIENCE: Duration = Duration::from_secs(60);
 const AGREE_PATIENCE: Duration = Duration::from_secs(120);
 const PORT_PATIENCE: Duration = Duration::from_secs(60);
-const PORT_PAUSE: Duration = Duration::from_secs(2);
-const POLL: Duration = Duration::from_millis(50);
 /// Metric that says who leads.
 const LEADER_METRIC: &str = "consensus_etcdraft_is_leader";
 
@@ -190,62 +189,44 @@ impl Trial {
         }
         let deadline = Instant::now() + KILL_PATIENCE;
         for (name, process) in processes {
-            while process.is_alive() {
-                if Instant::now() >= deadline {
-                    return Err(Failure::new(Code::NodeStuck, "it outlives kill -9").at(name));
-                }
-                tokio::time::sleep(POLL).await;
-            }
+            let stuck = || Failure::new(Code::NodeStuck, "it outlives kill -9").at(name);
+            until(deadline, || async { holds(!process.is_alive(), stuck) }).await?;
         }
         Ok(())
     }
 
     /// Starts what does not run, as an operator would; waits a while if another program has taken a port meanwhile.
     pub(super) async fn restart(&self) -> Outcome<()> {
-        let deadline = Instant::now() + PORT_PATIENCE;
-        loop {
-            let up = self.run(&["network", "up", "--detach", "--quiet"], UP_PATIENCE).await;
-            match up {
-                Err(failure)
-                    if failure.to_string().contains(Code::PortTaken.text())
-                        && Instant::now() < deadline =>
-                {
-                    tokio::time::sleep(PORT_PAUSE).await;
+        until(PORT_PATIENCE, || async {
+            match self.run(&["network", "up", "--detach", "--quiet"], UP_PATIENCE).await {
+                Err(failure) if failure.to_string().contains(Code::PortTaken.text()) => {
+                    Err(NotYet(failure))
                 }
-                result => return result.map(|_| ()),
+                up => Ok(up.map(drop)?),
             }
-        }
+        })
+        .await
     }
 
     /// Name of the orderer that leads the channel.
     pub(super) async fn leader(&self) -> Outcome<String> {
-        let deadline = Instant::now() + LEADER_PATIENCE;
-        while Instant::now() < deadline {
+        until(LEADER_PATIENCE, || async {
             let leading = self.session.file().nodes_of("orderer").find(|node| leads(node));
-            if let Some(node) = leading {
-                return Ok(node.name.clone());
-            }
-            tokio::time::sleep(POLL).await;
-        }
-        Err(Failure::new(Code::Short, "no orderer says that it leads"))
+            let none = || NotYet(Failure::new(Code::Short, "no orderer says that it leads"));
+            leading.map(|node| node.name.clone()).ok_or_else(none)
+        })
+        .await
     }
 
     /// The newest block at every node, once all have the same height and hashes.
     pub(super) async fn agreed(&self) -> Outcome<Tip> {
-        let deadline = Instant::now() + AGREE_PATIENCE;
-        loop {
-            let reason = match self.tips().await {
-                Ok(tips) => match self.homes_agree().await.and_then(|()| agreement(&tips)) {
-                    Ok(tip) => return Ok(tip),
-                    Err(reason) => reason,
-                },
-                Err(failure) => failure.to_string(),
-            };
-            if Instant::now() >= deadline {
-                return Err(Failure::new(Code::Short, format!("nodes do not agree: {reason}")));
-            }
-            tokio::time::sleep(POLL).await;
-        }
+        let agreed = until(AGREE_PATIENCE, || async {
+            let tips = self.tips().await.map_err(|failure| NotYet(failure.to_string()))?;
+            self.homes_agree().await.and_then(|()| agreement(&tips)).map_err(NotYet)
+        });
+        agreed
+            .await
+            .map_err(|reason| Failure::new(Code::Short, format!("nodes do not agree: {reason}")))
     }
 
     /// Whether the holders of each home channel have the same chain, or what differs.

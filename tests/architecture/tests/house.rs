@@ -207,6 +207,27 @@ fn no_library_unwraps_input_or_leaves_work_undone() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
+/// The function that receives an answer classifies it (decision 105).
+#[test]
+fn no_code_decides_by_the_cause_of_a_failure() {
+    let mut wrong = Vec::new();
+    let sources = sources(&["sdk", "portal", "network"]);
+    let test_modules = test_modules(&sources);
+    for (path, text) in sources.iter().filter(|(path, _)| !is_test(path, &test_modules)) {
+        for (number, line) in code(text) {
+            let searches = |text: &&str| {
+                [".contains(", ".starts_with(", ".ends_with("]
+                    .iter()
+                    .any(|search| line.contains(&format!("{text}{search}")))
+            };
+            if [".cause()", "failure.to_string()"].iter().any(searches) {
+                wrong.push(format!("{path}:{number}"));
+            }
+        }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
 /// A request that never ends keeps its stream open after its responses are dropped. `carecord_comm::streams::open` ends both.
 #[test]
 fn no_request_stream_is_endless() {

@@ -134,10 +134,14 @@ impl Kind {
     }
 
     fn from_word(word: String) -> Self {
-        let own = OWN_WORDS.into_iter().find(|(_, own)| *own == word).map(|(kind, _)| kind);
+        if let Some((kind, _)) = OWN_WORDS.into_iter().find(|(_, own)| *own == word) {
+            return kind;
+        }
         let act: Result<_, serde_json::Error> = Act::deserialize(word.as_str().into_deserializer());
-        let known = own.or(act.ok().map(Self::Act)).or(Step::parse_word(&word).map(Self::Step));
-        known.unwrap_or(Self::Unknown(word))
+        match act {
+            Ok(act) => Self::Act(act),
+            Err(_) => Step::parse_word(&word).map_or(Self::Unknown(word), Self::Step),
+        }
     }
 }
 

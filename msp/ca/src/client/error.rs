@@ -28,3 +28,8 @@ pub enum ClientError {
     #[error("{0}")]
     Credential(String),
 }
+
+/// Part of the refusal of an invitation that has served. Fabric CA has one error number for every failed authentication.
+pub const INVITATION_USED: &str = "the invitation was used";
+/// Part of the refusal of an invitation whose time is over.
+pub const INVITATION_ENDED: &str = "the invitation ended";

@@ -6,6 +6,7 @@ use super::moment::text;
 use super::{Ca, Caller, DAY_S, Login};
 use crate::Validity;
 use crate::attributes::INVITED_UNTIL;
+use crate::client::{INVITATION_ENDED, INVITATION_USED};
 use crate::csr::Csr;
 use crate::issuing::{Content, Issuing, Purpose};
 use crate::refusal::{Code, Refusal};
@@ -106,8 +107,8 @@ impl Ca {
         let Some(until) = until.map(|until| until.parse().unwrap_or(0)) else { return Ok(()) };
         let issued = self.store.certificates_of(&identity.id)?;
         let why = match issued.iter().map(|it| it.not_before + BACKDATE_S).min() {
-            Some(used) => format!("the invitation was used {}", text(used)),
-            None if self.now() > until => format!("the invitation ended {}", text(until)),
+            Some(used) => format!("{INVITATION_USED} {}", text(used)),
+            None if self.now() > until => format!("{INVITATION_ENDED} {}", text(until)),
             None => return Ok(()),
         };
         Err(Refusal::new(401, Code::InvalidPassword, why))

@@ -1,7 +1,7 @@
 //! Calls of `_lifecycle`: transactions through a gateway, questions straight to one peer.
 
 use std::collections::BTreeMap;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use bytes::Bytes;
 use carecord_proto::lifecycle::{
@@ -12,6 +12,7 @@ use carecord_proto::lifecycle::{
     QueryInstalledChaincodesResult, chaincode_source,
 };
 use carecord_sdk::Error;
+use carecord_wait::{NotYet, until};
 use prost::Message;
 
 use super::approved::is_approved_before;
@@ -28,7 +29,6 @@ const APPROVE: &str = "ApproveChaincodeDefinitionForMyOrg";
 const COMMIT: &str = "CommitChaincodeDefinition";
 const OK: i32 = 200;
 const NOT_FOUND: i32 = 404;
-const RETRY_PAUSE: Duration = Duration::from_millis(100);
 /// What a peer says of a package that is there already.
 const INSTALLED: &str = "chaincode already successfully installed";
 /// What a peer of an earlier release says of a function that it lacks.
@@ -296,20 +296,15 @@ impl Call<'_> {
     ) -> Outcome<()> {
         let admin = session.file().reader(member)?;
         let network = session.gateway(admin, None)?.network(&channel.name);
-        loop {
-            let error = match self.once(&network).await {
-                Ok(()) => return Ok(()),
-                Err(error) => error,
-            };
-            let failure = from_sdk(&error);
-            if (self.done_before)(&error.to_string()) {
-                return Ok(());
+        until(deadline, || async {
+            match self.once(&network).await {
+                Ok(()) => Ok(()),
+                Err(error) if (self.done_before)(&error.to_string()) => Ok(()),
+                Err(error) if is_passing(&error) => Err(NotYet(from_sdk(&error))),
+                Err(error) => Err(from_sdk(&error).into()),
             }
-            if Instant::now() >= deadline || !is_passing(&error) {
-                return Err(failure);
-            }
-            tokio::time::sleep(RETRY_PAUSE).await;
-        }
+        })
+        .await
     }
 
     async fn once(&self, network: &carecord_sdk::Network) -> Result<(), Error> {

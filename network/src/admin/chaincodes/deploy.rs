@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 use carecord_proto::lifecycle::QueryChaincodeDefinitionResult;
 use carecord_proto::protos::CollectionConfigPackage;
+use carecord_wait::{NotYet, holds, until};
 
 use super::calls::{self, Approval};
 use super::definition::Definition;
@@ -14,8 +15,6 @@ use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::session::Session;
 use crate::state::{ChaincodeEntry, ChannelEntry};
-
-const PAUSE: Duration = Duration::from_millis(50);
 
 /// What is to be in force; what is not given stays as it is, or takes its default the first time.
 pub struct Deployment<'a> {
@@ -223,20 +222,15 @@ pub(super) async fn settle(
 ) -> Outcome<()> {
     for peer in session.file().peers_on(channel).filter(|peer| peer.is_here()) {
         let admin = session.file().admin(&peer.organisation)?;
-        loop {
-            let name = &definition.name;
-            let found = calls::committed(session, peer, admin, &channel.name, name).await;
-            let sequence = found.as_ref().ok().and_then(Option::as_ref).map(|it| it.sequence);
-            if sequence.is_some_and(|sequence| sequence >= definition.sequence) {
-                break;
-            }
-            if Instant::now() >= deadline {
-                found?;
-                let cause = "the definition is committed, but this peer has not applied it in time";
-                return Err(Failure::new(Code::ChaincodeRefused, cause).at(&peer.name));
-            }
-            tokio::time::sleep(PAUSE).await;
-        }
+        until(deadline, || async {
+            let found =
+                calls::committed(session, peer, admin, &channel.name, &definition.name).await;
+            let is_applied =
+                found.map_err(NotYet)?.is_some_and(|found| found.sequence >= definition.sequence);
+            let cause = "the definition is committed, but this peer has not applied it in time";
+            holds(is_applied, || Failure::new(Code::ChaincodeRefused, cause).at(&peer.name))
+        })
+        .await?;
     }
     Ok(())
 }

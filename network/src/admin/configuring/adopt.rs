@@ -8,6 +8,7 @@ use carecord_proto::lifecycle::{
     query_chaincode_definitions_result::ChaincodeDefinition,
 };
 use carecord_sdk::{Error, Network};
+use carecord_wait::{NotYet, until};
 use prost::Message;
 
 use crate::admin::chaincodes;
@@ -19,7 +20,6 @@ use crate::state::{ChannelEntry, UserEntry};
 const LIFECYCLE: &str = "_lifecycle";
 const QUERY: &str = "QueryChaincodeDefinitions";
 const APPROVE: &str = "ApproveChaincodeDefinitionForMyOrg";
-const PAUSE: Duration = Duration::from_millis(100);
 
 /// Approves, for the organisation of `admin`, every definition that the channel has committed; returns what was approved.
 ///
@@ -81,19 +81,15 @@ async fn approve(
             r#type: Some(chaincode_source::Type::Unavailable(chaincode_source::Unavailable {})),
         }),
     };
-    loop {
-        let error = match once(network, admin, args.encode_to_vec()).await {
-            Ok(()) => return Ok(()),
-            Err(error) => error,
-        };
-        if chaincodes::is_approved_before(&error.to_string()) {
-            return Ok(());
+    until(deadline, || async {
+        match once(network, admin, args.encode_to_vec()).await {
+            Ok(()) => Ok(()),
+            Err(error) if chaincodes::is_approved_before(&error.to_string()) => Ok(()),
+            Err(error) if is_passing(&error) => Err(NotYet(from_sdk(&error))),
+            Err(error) => Err(from_sdk(&error).into()),
         }
-        if Instant::now() >= deadline || !is_passing(&error) {
-            return Err(from_sdk(&error));
-        }
-        tokio::time::sleep(PAUSE).await;
-    }
+    })
+    .await
 }
 
 async fn once(network: &Network, admin: &UserEntry, args: Vec<u8>) -> Result<(), Error> {

@@ -4,6 +4,7 @@ use std::time::{Duration, Instant};
 
 use carecord_proto::block;
 use carecord_proto::common::{Block, Envelope};
+use carecord_wait::{NotYet, until};
 
 use super::{Changed, Current};
 use crate::chain::{Range, stream_as};
@@ -11,8 +12,6 @@ use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::session::Session;
 use crate::state::{ChannelEntry, NodeEntry, UserEntry};
-
-const POLL: Duration = Duration::from_millis(50);
 
 /// Waits until the update in `envelope` is in force on `nodes`; asks the channel's orderers which block it stands in.
 pub async fn settle(
@@ -52,20 +51,15 @@ pub async fn settled(
     number: u64,
     deadline: Instant,
 ) -> Outcome<()> {
-    loop {
-        let reason = match crate::chain::height(session, node, channel).await {
+    until(deadline, || async {
+let reason = match crate::chain::height(session, node, channel).await {
             Ok(height) if height > number => return Ok(()),
             Ok(height) => format!("it is at height {height}"),
             Err(failure) => failure.to_string(),
         };
-        if Instant::now() >= deadline {
-            let cause = format!(
-                "the configuration is committed in block {number}, which this node does not have: {reason}"
-            );
-            return Err(Failure::new(Code::ConfigSlow, cause).at(&node.name));
-        }
-        tokio::time::sleep(POLL).await;
-    }
+        let cause = format!("the configuration is committed in block {number}, which this node does not have: {reason}");
+Err(NotYet(Failure::new(Code::ConfigSlow, cause).at(&node.name)))
+}).await
 }
 
 /// The block of the update, among the configuration blocks after `before`. Who has just left the channel may not read it
@@ -78,7 +72,7 @@ pub async fn find(
     before: &Current,
     deadline: Instant,
 ) -> Outcome<Changed> {
-    loop {
+    until(deadline, || async {
         for node in super::orderers_of(session, channel).await? {
             let own = session.file().admin(&node.organisation).ok();
             for reader in [Some(user), own].into_iter().flatten() {
@@ -88,14 +82,10 @@ pub async fn find(
                 }
             }
         }
-        if Instant::now() >= deadline {
-            let cause = "no orderer has delivered a block with the update";
-            return Err(
-                Failure::new(Code::ConfigSlow, cause).at(format!("channel {}", channel.name))
-            );
-        }
-        tokio::time::sleep(POLL).await;
-    }
+        let cause = "no orderer has delivered a block with the update";
+        Err(NotYet(Failure::new(Code::ConfigSlow, cause).at(format!("channel {}", channel.name))))
+    })
+    .await
 }
 
 /// Goes back from the newest configuration block of `node`; several updates may have come at once.

@@ -5,13 +5,14 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use carecord_blocks::verify::BlockVerifier;
 use carecord_channel::Bundle;
 use carecord_comm::InTurn;
 use carecord_proto::block;
 use carecord_proto::common::Block;
+use carecord_wait::{NotYet, until};
 use prost::Message;
 
 use crate::chain::{Range, headers_as};
@@ -28,7 +29,6 @@ const CATCHING_UP: Duration = Duration::from_secs(20);
 const NEXT_PEER: Duration = Duration::from_millis(200);
 /// How long a change waits for a leader. Orderers deliver nothing during an election.
 const ELECTION: Duration = Duration::from_secs(20);
-const ELECTION_POLL: Duration = Duration::from_millis(250);
 
 /// A channel's configuration in force.
 #[derive(Debug, Clone)]
@@ -62,18 +62,17 @@ pub(crate) async fn current_after_election(
     channel: &ChannelEntry,
     user: &UserEntry,
 ) -> Outcome<Current> {
-    let deadline = Instant::now() + ELECTION;
-    loop {
-        match current(session, channel, user).await {
-            Err(failure) if is_absence(&failure) && Instant::now() < deadline => {
-                if crate::admin::member_status::lack_of_orderers(session, channel).await.is_some() {
-                    return Err(failure);
-                }
-                tokio::time::sleep(ELECTION_POLL).await;
-            }
-            outcome => return outcome,
+    until(ELECTION, || async {
+        let failure = match current(session, channel, user).await {
+            Err(failure) if is_absence(&failure) => failure,
+            outcome => return Ok(outcome?),
+        };
+        match crate::admin::member_status::lack_of_orderers(session, channel).await {
+            Some(_) => Err(failure.into()),
+            None => Err(NotYet(failure)),
         }
-    }
+    })
+    .await
 }
 
 /// Every configuration that the channel has had, the first one first.
@@ -133,7 +132,7 @@ pub async fn follow(session: &Session) {
     }
 }
 
-fn known(session: &Session, channel: &ChannelEntry) -> Outcome<Current> {
+pub(crate) fn known(session: &Session, channel: &ChannelEntry) -> Outcome<Current> {
     if !session.file().is_host() {
         return Current::first(genesis(channel)?);
     }

@@ -5,11 +5,12 @@ use std::time::{Duration, Instant};
 use carecord_comm::MAX_MESSAGE_BYTES;
 use carecord_comm::orderer::atomic_broadcast_client::AtomicBroadcastClient;
 use carecord_proto::common::{Envelope, Status};
+use carecord_wait::{NotYet, until};
 
 use super::follow::find;
 use super::{Current, missing};
 use crate::codes::Code;
-use crate::error::{Failure, Missing, Outcome};
+use crate::error::{Failure, Missing, Outcome, Symptom};
 use crate::session::Session;
 use crate::state::{ChannelEntry, NodeEntry, UserEntry};
 
@@ -20,7 +21,6 @@ const LEADERLESS: Duration = Duration::from_secs(20);
 /// How long a refusal for loss of quorum is retried. The leader does not count an orderer that is reconnecting or was stalled.
 const RECONNECTING: Duration = Duration::from_secs(10);
 const QUORUM_LOSS: &str = "configuration will result in quorum loss";
-const PAUSE: Duration = Duration::from_millis(250);
 /// What an update says that was made from an older configuration.
 const STALE: [&str; 2] = ["but it is currently at version", "attempt to set key"];
 
@@ -45,32 +45,32 @@ pub async fn submit(
     if let Err(error) = current.bundle.propose_update(envelope) {
         return Err(missing(&current.bundle, envelope, &error));
     }
-    let mut last: Option<Failure> = None;
+
     let begun = Instant::now();
     let may_pass = |failure: &Failure| {
         is_passing(failure)
-            || (failure.cause().contains(QUORUM_LOSS) && begun.elapsed() < RECONNECTING)
+            || (failure.shows(Symptom::QuorumLoss) && begun.elapsed() < RECONNECTING)
     };
-    while begun.elapsed() < LEADERLESS {
+    until(LEADERLESS, || async {
+        let mut last =
+            Failure::missing(Missing::Orderers, "the channel has no orderers").at(&channel.name);
         for node in super::orderers_of(session, channel).await? {
             match broadcast(session, node, user, envelope).await {
                 Ok(()) => return Ok(()),
-                Err(failure) if may_pass(&failure) => last = Some(failure),
+                Err(failure) if may_pass(&failure) => last = failure,
                 Err(failure) if is_conflict(&failure) => {
                     match now(session, channel, user, current, envelope).await {
                         Now::InForce => return Ok(()),
-                        Now::Same => last = Some(failure),
-                        Now::Other => return Err(failure),
+                        Now::Same => last = failure,
+                        Now::Other => return Err(failure.into()),
                     }
                 }
-                Err(failure) => return Err(failure),
+                Err(failure) => return Err(failure.into()),
             }
         }
-        tokio::time::sleep(PAUSE).await;
-    }
-    Err(last.unwrap_or_else(|| {
-        Failure::missing(Missing::Orderers, "the channel has no orderers").at(&channel.name)
-    }))
+        Err(NotYet(last))
+    })
+    .await
 }
 
 /// Sends one envelope to one orderer and waits for its answer.
@@ -121,7 +121,9 @@ fn refused(node: &NodeEntry, status: Status, info: &str) -> Failure {
         Status::Forbidden => Code::Refused,
         _ => Code::ConfigRefused,
     };
-    Failure::new(code, cause).at(&node.name)
+    Failure::new(code, cause)
+        .at(&node.name)
+        .showing(info.contains(QUORUM_LOSS).then_some(Symptom::QuorumLoss))
 }
 
 /// Looks again after a refusal as of another version: what one orderer could not answer for may be in a block all the

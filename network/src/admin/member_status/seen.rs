@@ -10,6 +10,7 @@ use crate::admin::configuring;
 use crate::chain::{self, Tip};
 use crate::codes::Code;
 use crate::error::Failure;
+use crate::error::Symptom;
 use crate::session::Session;
 use crate::state::{ChannelEntry, NodeEntry};
 
@@ -151,7 +152,7 @@ fn unserved(failure: &Failure) -> String {
                 .to_owned()
         }
         _ if failure.code() == Code::NoBlock.text() => "it is not on the channel".to_owned(),
-        cause if cause.contains("SERVICE_UNAVAILABLE") => NO_LEADER.to_owned(),
+        _ if failure.shows(Symptom::NoLeader) => NO_LEADER.to_owned(),
         cause => cause.to_owned(),
     }
 }

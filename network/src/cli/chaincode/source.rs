@@ -2,6 +2,7 @@
 
 use std::time::{Duration, Instant};
 
+use carecord_wait::{holds, until};
 use sha2::{Digest, Sha256};
 
 use crate::admin::chaincodes::{self, Log, Package, Supervised};
@@ -16,7 +17,6 @@ const VERSION_BYTES: usize = 6;
 const SHOWN_LINES: usize = 30;
 /// Longer than the five minutes after which a peer itself gives up a start.
 const START_TIMEOUT: Duration = Duration::from_secs(330);
-const POLL: Duration = Duration::from_millis(200);
 
 /// A version that changes with the code, so that all peers switch at the same block.
 pub(super) fn version(package: &Package) -> String {
@@ -74,16 +74,12 @@ pub(super) async fn start_problems(
     if is_pending() {
         output.note("waiting for the chaincode to start");
     }
-    while is_pending() {
-        if Instant::now() >= deadline {
-            return Err(Failure::new(Code::ChaincodeRefused, format!("{name} is still starting"))
-                .exit(Exit::Timeout)
-                .hint(
-                    "the definition is committed. `carecord network status` shows when it runs",
-                ));
-        }
-        tokio::time::sleep(POLL).await;
-    }
+    let still_starting = || {
+        Failure::new(Code::ChaincodeRefused, format!("{name} is still starting"))
+            .exit(Exit::Timeout)
+            .hint("the definition is committed. `carecord network status` shows when it runs")
+    };
+    until(deadline, || async { holds(!is_pending(), still_starting) }).await?;
     let problem = |it: Supervised| {
         Some(format!(
             "{}: could not launch chaincode {package_id}: {}",

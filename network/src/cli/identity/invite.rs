@@ -1,15 +1,17 @@
 //! `carecord identity invite`, `accept` and `know`: people on machines of their own.
 
 use std::path::PathBuf;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use carecord_client::contacts;
 use carecord_health::error::{ABSENT, PERSON};
 use carecord_health::ids::Id;
+use carecord_wait::NotYet;
 use clap::Args;
 use serde_json::json;
 
 use super::standing::Standing;
+use crate::base::waiting::until_told;
 use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::clock::{moment, now_unix_s};
@@ -21,7 +23,6 @@ use crate::session::Session;
 use crate::state::NetworkDir;
 use crate::wallet::Wallet;
 
-const PAUSE: Duration = Duration::from_millis(500);
 /// A month.
 const HOURS_MAX: i64 = 720;
 
@@ -109,25 +110,20 @@ impl Accept {
         ));
         let session = Session::open(dir.root())?;
         let (user, channel) = (session.file().user(&name)?, &session.file().channel(None)?.name);
-        let (begun, mut is_told) = (Instant::now(), false);
-        while let Err(failure) = enrolment::register_key(&session, channel, user).await {
-            if !failure.is(ABSENT) && !failure.is(PERSON) {
-                return Err(failure);
+        let why = format!(
+            "the registrar of {} has not run `carecord identity register --enrolled` yet",
+            user.organisation
+        );
+        let timeout = Duration::from_secs(self.timeout);
+        until_told(timeout, output, "run this command again afterwards", || async {
+            match enrolment::register_key(&session, channel, user).await {
+                Err(failure) if failure.is(ABSENT) || failure.is(PERSON) => {
+                    Err(NotYet(Failure::new(Code::Waiting, &why)))
+                }
+                registered => Ok(registered?),
             }
-            let why = format!(
-                "the registrar of {} has not run `carecord identity register --enrolled` yet",
-                user.organisation
-            );
-            if begun.elapsed() >= Duration::from_secs(self.timeout) {
-                return Err(
-                    Failure::new(Code::Waiting, why).hint("run this command again afterwards")
-                );
-            }
-            if !std::mem::replace(&mut is_told, true) {
-                output.note(&format!("waiting: {why}"));
-            }
-            tokio::time::sleep(PAUSE).await;
-        }
+        })
+        .await?;
         let id = Wallet::open(user)?.id().to_string();
         let value = json!({"schema": "carecord.accepted/v1", "user": name, "subject": id, "role": user.role, "organisation": user.organisation});
         output.result(&value, || {

@@ -5,6 +5,7 @@ use std::time::Duration;
 use carecord_health::error::ABSENT;
 use carecord_health::identity::PublicSubject;
 use carecord_health::ids::Id;
+use carecord_sdk::health::calls;
 use serde::Serialize;
 
 use crate::session::Session;
@@ -35,9 +36,9 @@ impl Standing {
             .filter(|it| it.role.is_some())
             .min_by_key(|it| it.reader().is_person())?;
         let network = session.gateway(user, None).ok()?.network(&file.channel(None).ok()?.name);
-        let proposal = network.contract(carecord_health::NAME).proposal("identity:Get");
+        let proposal = calls::identity::get(id).proposal(&network.contract(carecord_health::NAME));
         // No other organisation learns about whom was asked.
-        let proposal = proposal.arguments([id.to_string()]).organisations([&user.msp_id]);
+        let proposal = proposal.organisations([&user.msp_id]);
         match proposal.build().ok()?.evaluate().await {
             Ok(answer) => {
                 let subject: PublicSubject = carecord_health::parse_result(&answer).ok()?;

@@ -118,7 +118,7 @@ impl Status {
             "each member starts its own nodes with `carecord network up`. If the members' certificates have an unknown issuer, see `carecord network refresh --help`; if most orderers are lost for good, docs/operate/recovery.md has the way back"
         } else if status.nodes.iter().all(|node| node.problem.is_none()) {
             "this host's nodes are running. `carecord network check` tests the connections to the others"
-        } else if problems.iter().any(|it| it.contains("catching up")) {
+        } else if problems.iter().any(|problem| crate::host::bringup::is_catching_up(problem)) {
             "a restored node serves when it has caught up. Its log says what it waits for"
         } else if status.nodes.iter().all(|node| node.pid.is_some()) {
             "if the problems listed above last, fix them and run `carecord node restart NODE`"

@@ -251,7 +251,7 @@ impl Run {
 /// A restored host serves before its vault is complete. Until then, the loss of a second host could lose records.
 async fn await_vault(dir: &NetworkDir, file: &NetworkFile, timeout: Duration, output: Output) {
     let is_complete = || async { verdict::finish_restore(dir, file) };
-    if let Err(failure) = homes::until(timeout, output, is_complete).await {
+    if let Err(failure) = homes::repeat(timeout, output, is_complete).await {
         output.warning(&format!(
             "the restore is not finished: {}. It continues in the background. Restore or replace no other host until \
              `carecord network up --detach` ends without this warning",

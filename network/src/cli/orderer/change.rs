@@ -1,10 +1,11 @@
 //! `carecord orderer add|remove|replace`.
 
 use std::path::PathBuf;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use carecord_health::home;
 use carecord_orderer::ConsenterView;
+use carecord_wait::{holds, until};
 use clap::Args;
 use prost::Message;
 use serde_json::json;
@@ -18,16 +19,12 @@ use crate::base::topology::{Node, Organisation, OrganisationRole, Topology};
 use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::codes::Code;
-use crate::error::{Failure, Outcome};
+use crate::error::{Failure, Outcome, Symptom};
 use crate::host::bringup;
 use crate::output::Output;
 use crate::session::Session;
 use crate::state::{ChannelEntry, NetworkDir, NetworkFile, NodeEntry, UserEntry};
 
-const POLL: Duration = Duration::from_millis(50);
-/// What an orderer says of a channel that does not name it, and of one that it is on.
-const NOT_NAMED: &str = "none of its consenters has this node's TLS certificate";
-const JOINED: &str = "channel already exists";
 /// Blocks that a learner may still lack when it becomes a consenter.
 const BEHIND_MAX: u64 = 1;
 
@@ -297,8 +294,8 @@ impl Target {
         let learns = match participation::join(&session, node, &current.block.encode_to_vec()) {
             Ok(()) => true,
             // It takes no channel that does not name it: then the configuration comes first.
-            Err(failure) if failure.to_string().contains(NOT_NAMED) => false,
-            Err(failure) if failure.to_string().contains(JOINED) => true,
+            Err(failure) if failure.shows(Symptom::NotAConsenter) => false,
+            Err(failure) if failure.shows(Symptom::AlreadyJoined) => true,
             Err(failure) => return Err(failure),
         };
         if learns {
@@ -333,17 +330,13 @@ impl Target {
         };
         let others = channel.orderers.iter().filter_map(|name| session.file().node(name).ok());
         let orderers = Vec::from_iter(others.chain([node]));
-        let deadline = Instant::now() + self.patience();
-        while Instant::now() < deadline {
-            let view = |it: &&NodeEntry| participation::consenters(session, it, &channel.name).ok();
-            if orderers.iter().filter_map(view).any(|it| it.consenters.iter().any(is_counted)) {
-                return Ok(());
-            }
-            tokio::time::sleep(POLL).await;
-        }
-        Err(Failure::new(Code::ConfigSlow, "the orderer is a consenter, but does not vote yet")
-            .at(&node.name)
-            .hint("keep the other orderers running until `carecord orderer status` shows that it has a leader"))
+        until(self.patience(), || async {
+let view = |it: &&NodeEntry| participation::consenters(session, it, &channel.name).ok();
+let votes = orderers.iter().filter_map(view).any(|it| it.consenters.iter().any(is_counted));
+holds(votes, || {
+Failure::new(Code::ConfigSlow, "the orderer is a consenter, but does not vote yet").at(&node.name).hint("keep the other orderers running until `carecord orderer status` shows that it has a leader")
+})
+}).await
     }
 
     /// Keys, configuration and folder of the new node, unless they were made by a try that did not get to its end.
@@ -386,8 +379,7 @@ impl Target {
         channel: &str,
         others: &[String],
     ) -> Outcome<()> {
-        let deadline = Instant::now() + self.patience();
-        loop {
+        until(self.patience(), || async {
             let mut target = 0;
             for name in others {
                 let other = session.file().node(name)?;
@@ -395,20 +387,17 @@ impl Target {
                     target.max(crate::chain::height(session, other, channel).await.unwrap_or(0));
             }
             let standing = participation::standing(session, node, channel)?;
-            if target > 0 && standing.height + BEHIND_MAX >= target {
-                return Ok(());
-            }
-            if Instant::now() >= deadline {
+            holds(target > 0 && standing.height + BEHIND_MAX >= target, || {
                 let cause = format!(
                     "the new orderer has {} of {target} blocks ({}, {})",
                     standing.height, standing.relation, standing.status
                 );
-                return Err(Failure::new(Code::ConfigSlow, cause).at(&node.name).hint(
+                Failure::new(Code::ConfigSlow, cause).at(&node.name).hint(
                     "nothing has changed on the channel. Run the same command again to resume",
-                ));
-            }
-            tokio::time::sleep(POLL).await;
-        }
+                )
+            })
+        })
+        .await
     }
 }
 

@@ -1,9 +1,10 @@
 //! Changes of who orders that other hosts have to sign: `carecord orderer add|remove|replace --out`, and `recover`.
 
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use carecord_proto::common::ConfigGroup;
+use carecord_wait::{holds, until};
 use clap::Args;
 use prost::Message;
 
@@ -21,8 +22,6 @@ use crate::host::quorum_recovery;
 use crate::output::Output;
 use crate::session::Session;
 use crate::state::NodeEntry;
-
-const POLL: Duration = Duration::from_millis(50);
 
 /// An update that is to be written.
 pub(super) struct Update<'a> {
@@ -139,17 +138,12 @@ impl Update<'_> {
         if participation::is_on(session, node, &current.channel)? {
             participation::remove(session, node, &current.channel)?;
         }
-        let deadline = Instant::now() + self.patience;
-        while participation::is_on(session, node, &current.channel)? {
-            if Instant::now() >= deadline {
-                return Err(Failure::new(
-                    Code::Participation,
-                    "its old data has not been removed yet",
-                )
-                .at(&node.name));
-            }
-            tokio::time::sleep(POLL).await;
-        }
+        until(self.patience, || async {
+            let is_removed = !participation::is_on(session, node, &current.channel)?;
+            let cause = "its old data has not been removed yet";
+            holds(is_removed, || Failure::new(Code::Participation, cause).at(&node.name))
+        })
+        .await?;
         participation::join(session, node, &current.block.encode_to_vec())
     }
 }

@@ -1,8 +1,9 @@
 //! `carecord orderer list|status|transfer-leader`.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use carecord_orderer::{ConsenterView, Consenters};
+use carecord_wait::{holds, until};
 use clap::Args;
 use serde_json::{Value, json};
 
@@ -15,7 +16,6 @@ use crate::output::{Output, table};
 use crate::session::Session;
 use crate::state::NodeEntry;
 
-const POLL: Duration = Duration::from_millis(50);
 const PATIENCE: Duration = Duration::from_secs(10);
 
 #[derive(Debug, Args)]
@@ -132,17 +132,13 @@ impl Transfer {
             let leads = file.node(&name_of(&session, &address(leader)))?;
             participation::transfer_leader(&session, leads, &channel.name, wanted.raft_id)?;
         }
-        let deadline = Instant::now() + PATIENCE;
-        while participation::consenters(&session, asked, &channel.name)?.leader
-            != Some(wanted.raft_id)
-        {
-            if Instant::now() >= deadline {
-                return Err(
-                    Failure::new(Code::Deadline, "leadership was not transferred").at(&to.name)
-                );
-            }
-            tokio::time::sleep(POLL).await;
-        }
+        until(PATIENCE, || async {
+            let leader = participation::consenters(&session, asked, &channel.name)?.leader;
+            holds(leader == Some(wanted.raft_id), || {
+                Failure::new(Code::Deadline, "leadership was not transferred").at(&to.name)
+            })
+        })
+        .await?;
         let value = json!({
             "schema": "carecord.leader/v1", "channel": channel.name, "leader": to.name,
         });

@@ -81,9 +81,7 @@ impl Wanted {
         let bytes = asked.await.map_err(|error| {
             let failure = from_sdk(&error);
             // Any other cause, such as an archive that is not mounted, does not show that the transaction is absent.
-            if failure.kind() == Exit::Failed
-                && failure.cause().contains("no such entry in the index")
-            {
+            if failure.kind() == Exit::Failed && is_not_indexed(&error) {
                 absent()
             } else {
                 failure
@@ -122,4 +120,14 @@ async fn own(network: Network, tx_id: &str) -> Outcome<Found> {
 
 fn unreadable(error: &prost::DecodeError, tx_id: &str) -> Failure {
     Failure::new(Code::LedgerDamaged, format!("the answer cannot be read: {error}")).tx(tx_id)
+}
+
+/// Fabric's ledger queries say this only in words.
+fn is_not_indexed(error: &carecord_sdk::Error) -> bool {
+    let carecord_sdk::Error::Gateway { status, details, .. } = error.underlying() else {
+        return false;
+    };
+    let mut messages =
+        details.iter().map(|detail| detail.message.as_str()).chain([status.message()]);
+    messages.any(|message| message.contains("no such entry in the index"))
 }

@@ -15,6 +15,7 @@ use carecord_ca::client::{
     Client, Credential, EnrollOptions, MspNames, Registration, certificate_attributes, read_msp,
     write_msp,
 };
+use carecord_ca::client::{ClientError, INVITATION_ENDED, INVITATION_USED};
 use carecord_ca::{Attribute, KeyKind};
 use carecord_client::contacts;
 use carecord_health::ids::Id;
@@ -356,16 +357,20 @@ impl Invitation {
     }
 }
 
-fn refused(error: carecord_ca::client::ClientError) -> Failure {
-    let failure = said(error);
-    match failure.cause() {
-        cause if cause.contains("invitation was used") => failure.hint(
-            "if you did not use it, tell the person who invited you immediately: somebody else had the file and its passphrase",
-        ),
-        cause if cause.contains("invitation ended") => failure.hint("ask for a new invitation"),
-        cause if cause.contains("certificate") => failure.hint(
-            "the CA presented a different certificate than the invitation names. Nothing was sent to it",
-        ),
-        _ => failure,
-    }
+fn refused(error: ClientError) -> Failure {
+    let hint = match &error {
+        ClientError::Refused { message, .. } if message.contains(INVITATION_USED) => {
+            "if you did not use it, tell the person who invited you immediately: somebody else had the file and its passphrase"
+        }
+        ClientError::Refused { message, .. } if message.contains(INVITATION_ENDED) => {
+            "ask for a new invitation"
+        }
+        ClientError::Unreachable { source, .. }
+            if source.kind() == std::io::ErrorKind::InvalidData =>
+        {
+            "the CA presented a different certificate than the invitation names. Nothing was sent to it"
+        }
+        _ => return said(error),
+    };
+    said(error).hint(hint)
 }

@@ -4,8 +4,11 @@
 
 use std::time::{Duration, Instant};
 
+use carecord_wait::NotYet;
+
 use crate::admin::chaincodes::{self, Deployment};
 use crate::admin::{configuring, member_status};
+use crate::base::waiting::until_told;
 use crate::chain;
 use crate::codes::Code;
 use crate::consortium::enrolment;
@@ -15,7 +18,6 @@ use crate::output::Output;
 use crate::session::Session;
 use crate::state::{ChannelEntry, NetworkDir, NodeEntry, UserEntry};
 
-const PAUSE: Duration = Duration::from_millis(250);
 /// For one transaction.
 const STEP: Duration = Duration::from_secs(10);
 
@@ -26,26 +28,20 @@ pub async fn wait(
     patience: Duration,
     output: Output,
 ) -> Outcome<Vec<String>> {
-    let (begun, mut told) = (Instant::now(), String::new());
-    loop {
+    let hint = "this host's nodes keep running. Run the same command again to resume. `carecord network check` tests the connection to each member";
+    let waited = until_told(patience, output, hint, || async {
         let session = Session::open(dir.root())?;
         let entry = session.file().channel(Some(channel))?;
-        let why = match go_on(&session, entry).await {
-            Ok(chaincodes) => return Ok(chaincodes),
-            Err(failure) if failure.code() == Code::DiskFull.text() => return Err(failure),
-            Err(failure) => failure.cause().to_owned(),
-        };
-        if begun.elapsed() >= patience {
-            return Err(Failure::new(Code::Waiting, why).at(format!("channel {channel}")).hint(
-                "this host's nodes keep running. Run the same command again to resume. `carecord network check` tests the connection to each member",
-            ));
+        match go_on(&session, entry).await {
+            Err(failure) if failure.code() != Code::DiskFull.text() => {
+                Err(NotYet(waiting(failure.cause().to_owned())))
+            }
+            ended => Ok(ended?),
         }
-        if why != told {
-            output.note(&format!("waiting: {why}"));
-            told = why;
-        }
-        tokio::time::sleep(PAUSE).await;
-    }
+    });
+    waited.await.map_err(|failure| {
+        if failure.has_place() { failure } else { failure.at(format!("channel {channel}")) }
+    })
 }
 
 async fn go_on(session: &Session, channel: &ChannelEntry) -> Outcome<Vec<String>> {

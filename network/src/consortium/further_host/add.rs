@@ -1,10 +1,13 @@
 //! Setting up a further host. Every step is idempotent.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
+
+use carecord_wait::NotYet;
 
 use super::{Export, anchors, is_original, own_peer, problems, replicas};
 use crate::admin::{configuring, member_status};
 use crate::base::topology::User;
+use crate::base::waiting::until_told;
 use crate::codes::Code;
 use crate::consortium::enrolment;
 use crate::consortium::founding::{self, Charter};
@@ -14,8 +17,6 @@ use crate::output::Output;
 use crate::session::Session;
 use crate::state::host::newest_kept;
 use crate::state::{NetworkDir, NetworkFile, alone};
-
-const PAUSE: Duration = Duration::from_millis(500);
 
 /// A peer that is to be added on this machine.
 pub(crate) struct Addition {
@@ -40,19 +41,9 @@ pub(crate) async fn add(dir: &NetworkDir, addition: &Addition, output: Output) -
         }
     }
     founding::start_on(dir, &charters, output).await?;
-    let (begun, mut told) = (Instant::now(), String::new());
-    while let Err(failure) = Box::pin(catch_up(dir, &addition.place)).await {
-        if begun.elapsed() >= addition.timeout {
-            return Err(Failure::new(Code::Waiting, failure.cause())
-                .hint("the peer keeps running. Run the same command again to resume"));
-        }
-        if failure.cause() != told {
-            failure.cause().clone_into(&mut told);
-            output.note(&format!("waiting: {told}"));
-        }
-        tokio::time::sleep(PAUSE).await;
-    }
-    Ok(())
+    let hint = "the peer keeps running. Run the same command again to resume";
+    let step = || async { Box::pin(catch_up(dir, &addition.place)).await.map_err(NotYet) };
+    until_told(addition.timeout, output, hint, step).await
 }
 
 impl Addition {

@@ -7,7 +7,7 @@ use carecord_health::ids::MspId;
 use carecord_sdk::health::calls;
 
 use super::host::{self, orderers};
-use super::{Main, holders, local, lock, other_witnesses, shares, status, until, waiting};
+use super::{Main, holders, local, lock, other_witnesses, repeat, shares, status, waiting};
 use crate::chain;
 use crate::codes::Code;
 use crate::consortium::enrolment;
@@ -114,7 +114,7 @@ impl Agreement<'_> {
     }
 
     async fn finish(&self) -> Outcome<()> {
-        Box::pin(until(self.timeout, self.output, || self.advance())).await?;
+        Box::pin(repeat(self.timeout, self.output, || self.advance())).await?;
         chain::settle(self.main.session, self.main.name).await
     }
 

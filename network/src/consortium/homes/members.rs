@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use carecord_health::home;
 
-use super::{Main, PATIENCE, host, local, lock, until};
+use super::{Main, PATIENCE, host, local, lock, repeat};
 use crate::error::Outcome;
 use crate::output::{Format, Output};
 use crate::session::Session;
@@ -48,7 +48,7 @@ pub(crate) async fn sync(main: Main<'_>) -> Outcome<()> {
 pub(crate) async fn settle(session: &Session) -> Outcome<()> {
     let mains = session.file().channels.iter().filter_map(|it| home::parent(&it.name));
     for name in BTreeSet::from_iter(mains) {
-        Box::pin(until(PATIENCE, Output::silent(), || sync(Main { session, name }))).await?;
+        Box::pin(repeat(PATIENCE, Output::silent(), || sync(Main { session, name }))).await?;
     }
     Ok(())
 }

@@ -8,7 +8,7 @@ use carecord_sdk::health::calls;
 use carecord_sdk::vault::{PeerAt, Vault};
 use serde::Serialize;
 
-use super::{Main, until};
+use super::{Main, repeat};
 use crate::admin::member_status;
 use crate::chain;
 use crate::error::Outcome;
@@ -81,7 +81,7 @@ pub(super) async fn repair_before_replacing(
     let serving = member_status::heights(main.session, entry).await;
     let can_help = serving.iter().any(|(it, _)| it.role == "peer" && it.msp_id == old.as_str());
     let timeout = if can_help { CATCH_UP_TIMEOUT } else { Duration::ZERO };
-    until(timeout, Output::silent(), || async { repair(main, home, holder).await.map(drop) }).await
+    repeat(timeout, Output::silent(), || async { repair(main, home, holder).await.map(drop) }).await
 }
 
 /// Whether a former witness still keeps its copies for this successor.

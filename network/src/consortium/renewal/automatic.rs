@@ -7,17 +7,19 @@ use super::settings::Settings;
 use super::{Holder, pass};
 use crate::admin::configuring;
 use crate::base::background::{directory_of, in_session};
+use crate::base::process::Process;
 use crate::clock::{moment, now_unix_s};
 use crate::codes::Code;
 use crate::error::Failure;
 use crate::output::Output;
 use crate::session::Session;
+use crate::state::NodeEntry;
 
 /// Seconds between two passes.
 const PASS_INTERVAL_S: u64 = 3_600;
 /// Seconds before the first pass, and before the first retry. Each further retry waits twice as long.
 const FIRST_DELAY_S: u64 = 10;
-/// Seconds between two updates of a host's channel configurations, from which running clients take their TLS roots.
+/// Seconds between two updates of the channel configurations on a host that has no running peer to bring them.
 const FOLLOW_INTERVAL_S: u64 = 60;
 /// Intervals are measured on the wall clock, because the monotonic clock stops while a machine is suspended.
 const CLOCK_POLL: Duration = Duration::from_secs(1);
@@ -85,7 +87,8 @@ fn repeat(root: &Path, output: Output) {
 }
 
 async fn follow(session: &Session) {
-    if session.file().is_host() {
+    let runs = |peer: &NodeEntry| Process::of_file(&peer.pid_file).is_some();
+    if session.file().is_host() && !session.file().nodes_of("peer").any(runs) {
         configuring::follow(session).await;
     }
 }

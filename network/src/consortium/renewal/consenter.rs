@@ -8,6 +8,7 @@ use carecord_ca::layout::MemberFolder;
 use carecord_proto::common::{ConfigGroup, ConfigValue};
 use carecord_proto::etcdraft::ConfigMetadata;
 use carecord_proto::orderer::ConsensusType;
+use carecord_wait::{NotYet, holds, until};
 use prost::Message;
 
 use super::{ORDERER, taken};
@@ -22,7 +23,6 @@ use crate::session::Session;
 use crate::state::{ChannelEntry, NodeEntry, UserEntry};
 
 const PATIENCE: Duration = Duration::from_secs(60);
-const POLL: Duration = Duration::from_millis(100);
 /// How long an orderer that was just started may take to get its vote: two elections with Fabric's own tick.
 const VOTES: Duration = Duration::from_secs(10);
 /// What an orderer with a vote calls itself.
@@ -102,25 +102,23 @@ async fn votes(
     channel: &ChannelEntry,
     deadline: Instant,
 ) -> Outcome<()> {
-    loop {
-        let runs = Process::of_file(&node.pid_file).is_some();
+    until(deadline, || async {
+let runs = Process::of_file(&node.pid_file).is_some();
         let is = match participation::standing(session, node, &channel.name) {
             Ok(standing) if standing.relation == CONSENTER => return Ok(()),
             Ok(standing) => format!("{}, {}", standing.relation, standing.status),
             Err(_) if !runs => "down".to_owned(),
             Err(failure) => failure.cause().to_owned(),
         };
-        if !runs || Instant::now() >= deadline {
-            let (name, channel) = (&node.name, &channel.name);
+        let name = &node.name;
+let channel = &channel.name;
             let cause = format!(
                 "{name} has no vote on channel {channel} ({is}), and orderer certificates are replaced only while all consenters vote"
             );
-            return Err(Failure::new(Code::Renew, cause).at(name).hint(format!(
-                "`carecord orderer status -C {channel}`; start it, or take it out with `carecord orderer remove {name} -C {channel}`"
-            )));
-        }
-        tokio::time::sleep(POLL).await;
-    }
+            let failure = Failure::new(Code::Renew, cause).at(name).hint(format!(
+                "`carecord orderer status -C {channel}`; start it, or take it out with `carecord orderer remove {name} -C {channel}`"));
+Err(if runs { NotYet(failure) } else { failure.into() })
+}).await
 }
 
 /// Administrators of the organisations that order the channel: they decide who orders.
@@ -189,22 +187,18 @@ fn consensus(root: &mut ConfigGroup) -> Outcome<&mut ConfigValue> {
 pub(crate) async fn healthy(session: &Session, channel: &ChannelEntry) -> Outcome<()> {
     let wanted = channel.orderers.len() as f64;
     let gauge = |node: &NodeEntry, name: &str| taken::gauge(node, name, &channel.name);
-    let deadline = Instant::now() + PATIENCE;
-    loop {
+    until(PATIENCE, || async {
         let mut orderers = session.file().nodes_of(ORDERER);
         let settled = orderers.any(|node| {
             gauge(node, "consensus_etcdraft_is_leader") == Some(1.0)
                 && gauge(node, "consensus_etcdraft_active_nodes") == Some(wanted)
         });
-        if settled {
-            return Ok(());
-        }
-        if Instant::now() >= deadline {
+        holds(settled, || {
             let cause = "no leader reaches all orderers after a certificate was replaced";
-            return Err(Failure::new(Code::Renew, cause)
+            Failure::new(Code::Renew, cause)
                 .at(format!("channel {}", channel.name))
-                .hint("bring all orderers of the channel up, then run the command again"));
-        }
-        tokio::time::sleep(POLL).await;
-    }
+                .hint("bring all orderers of the channel up, then run the command again")
+        })
+    })
+    .await
 }

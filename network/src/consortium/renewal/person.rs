@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use carecord_ca::{Issued, Person, Validity};
 use carecord_msp::{Msp, MspVersion, keystore};
+use carecord_sdk::health::calls;
 
 use super::at_ca::{self, Asked};
 use super::leaf::{Leaf, Slot, Usage};
@@ -70,7 +71,7 @@ pub(super) async fn announce(session: &Session, name: &str) {
         let (user, channel) = (session.file().user(name).ok()?, session.file().channel(None).ok()?);
         let network = session.gateway(user, None).ok()?.network(&channel.name);
         let contract = network.contract(carecord_health::NAME);
-        contract.submit("identity:Me", Vec::<String>::new()).await.ok()
+        contract.submit(calls::identity::me().function(), Vec::<String>::new()).await.ok()
     };
     if session.file().nodes.is_empty() {
         let _ = tokio::time::timeout(ANNOUNCE_TIMEOUT, Box::pin(submit)).await;

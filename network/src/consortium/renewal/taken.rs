@@ -1,6 +1,8 @@
 //! Whether a running node has taken over what was put into its files.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
+
+use carecord_wait::{holds, until};
 
 use crate::base::process::Process;
 use crate::codes::Code;
@@ -9,7 +11,6 @@ use crate::host::bringup::http_get;
 use crate::state::NodeEntry;
 
 const PATIENCE: Duration = Duration::from_secs(30);
-const POLL: Duration = Duration::from_millis(100);
 const RELOADS: &str = "carecord_certificate_reloads_total";
 const REFUSED_TLS: &str = "carecord_certificate_refused{kind=\"tls\"}";
 
@@ -28,20 +29,16 @@ pub(super) fn counts(node: &NodeEntry) -> Counts {
 /// it starts.
 pub(super) async fn wait(node: &NodeEntry, kind: &str, before: Option<u64>) -> Outcome<()> {
     let Some(before) = before else { return Ok(()) };
-    let deadline = Instant::now() + PATIENCE;
-    while count(node, kind).is_none_or(|now| now <= before) {
-        if Process::of_file(&node.pid_file).is_none() {
-            return Ok(());
-        }
-        if Instant::now() >= deadline {
+    until(PATIENCE, || async {
+        let has_loaded = count(node, kind).is_some_and(|now| now > before);
+        holds(has_loaded || Process::of_file(&node.pid_file).is_none(), || {
             let cause = format!("the node has not loaded its new {kind} certificate");
-            return Err(Failure::new(Code::Renew, cause)
+            Failure::new(Code::Renew, cause)
                 .at(&node.name)
-                .hint(format!("its log says why: {}", node.log_file.display())));
-        }
-        tokio::time::sleep(POLL).await;
-    }
-    Ok(())
+                .hint(format!("its log says why: {}", node.log_file.display()))
+        })
+    })
+    .await
 }
 
 /// Whether the node runs, and its files hold a TLS pair that it does not take.

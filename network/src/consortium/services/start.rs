@@ -1,7 +1,9 @@
 //! Starts a service that has no supervisor.
 
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Duration;
+
+use carecord_wait::{holds, until_blocking};
 
 use crate::base::detached::{self, Started};
 use crate::codes::Code;
@@ -9,7 +11,6 @@ use crate::error::{Failure, Outcome};
 use crate::state::NetworkDir;
 
 const TIMEOUT: Duration = Duration::from_secs(10);
-const POLL: Duration = Duration::from_millis(10);
 
 /// Runs this program with `arguments` in the background, and waits until it listens.
 ///
@@ -24,13 +25,7 @@ pub(crate) fn start(
     let mut command = detached::command(arguments)?;
     command.arg("--dir").arg(dir.root());
     let mut started = Started::spawn(&name, command, log, pid_file)?;
-    let deadline = Instant::now() + TIMEOUT;
-    while !started.is_ready()? {
-        if Instant::now() > deadline {
-            let cause = format!("{name} is not listening");
-            return Err(Failure::new(Code::NodeStopped, cause).at(log.display()));
-        }
-        std::thread::sleep(POLL);
-    }
-    Ok(())
+    let silent =
+        || Failure::new(Code::NodeStopped, format!("{name} is not listening")).at(log.display());
+    until_blocking(TIMEOUT, || holds(started.is_ready()?, silent))
 }

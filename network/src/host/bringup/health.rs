@@ -43,6 +43,13 @@ pub(crate) fn degraded(reason: &str) -> Option<Failure> {
     ))
 }
 
+/// How a restored node begins its `reason` for being unhealthy. Fabric's format for health checks has no field for a code.
+pub(crate) const CATCHING_UP: &str = "catching up after a restore";
+
+pub(crate) fn is_catching_up(reason: &str) -> bool {
+    reason.contains(CATCHING_UP)
+}
+
 /// Whether the node answers its health check, and does not say that it is stuck. It may be unhealthy in other ways.
 pub(crate) fn live(node: &NodeEntry) -> Result<(), String> {
     let (_, body) = ask(node, HEALTH, None).map_err(|error| socket_failure(&error))?;

@@ -5,7 +5,8 @@ use std::fs::File;
 use std::io::{ErrorKind, Seek, Write};
 use std::net::{TcpListener, ToSocketAddrs};
 use std::path::Path;
-use std::time::{Duration, Instant};
+
+use carecord_wait::{holds, until_blocking};
 
 use crate::base::detached::DELETION_CHECK_INTERVAL;
 use crate::base::topology::{Node, OrganisationRole, Topology};
@@ -19,7 +20,6 @@ const FIRST_PORT: u16 = 17_000;
 const LAST_PORT: u16 = 31_999;
 /// Names a file through which the networks of one machine take ports in turn.
 const COUNTER_VARIABLE: &str = "CARECORD_PORT_COUNTER";
-const POLL: Duration = Duration::from_millis(50);
 
 /// Where a node listens.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -84,10 +84,7 @@ pub(crate) fn check_free<R: std::fmt::Display>(
     remedy: impl FnOnce() -> R,
 ) -> Outcome<()> {
     // The nodes of a directory that has just been deleted are about to end.
-    let deadline = Instant::now() + 3 * DELETION_CHECK_INTERVAL;
-    while is_taken(address) && Instant::now() < deadline {
-        std::thread::sleep(POLL);
-    }
+    let _ = until_blocking(3 * DELETION_CHECK_INTERVAL, || holds(!is_taken(address), || ()));
     let Err(error) = bind(address) else { return Ok(()) };
     let (cause, hint) = match error.kind() {
         ErrorKind::AddrInUse => (

@@ -7,6 +7,7 @@
 use std::time::{Duration, Instant};
 
 use carecord_health::home;
+use carecord_wait::{NotYet, until};
 use prost::Message;
 
 use crate::admin::configuring;
@@ -17,8 +18,6 @@ use crate::error::{Failure, Outcome};
 use crate::output::{Output, Step};
 use crate::session::Session;
 use crate::state::{ChannelEntry, NodeEntry};
-
-const POLL: Duration = Duration::from_millis(50);
 
 /// A channel that some node does not serve.
 #[derive(Debug)]
@@ -74,7 +73,7 @@ async fn wait(
     channel: &ChannelEntry,
     deadline: Instant,
 ) -> Outcome<()> {
-    loop {
+    until(deadline, || async {
         let mut failure = match chain::tip(session, node, &channel.name).await {
             Ok(_) => return Ok(()),
             Err(failure) => failure,
@@ -87,11 +86,9 @@ async fn wait(
         {
             failure = Box::pin(rejoin(session, node, channel)).await.err().unwrap_or(failure);
         }
-        if Instant::now() >= deadline {
-            return Err(failure);
-        }
-        tokio::time::sleep(POLL).await;
-    }
+        Err(NotYet(failure))
+    })
+    .await
 }
 
 /// Joins every orderer of this directory that lacks the channel. If most do, none is served before the others have joined.

@@ -2,6 +2,8 @@
 
 use std::time::{Duration, Instant};
 
+use carecord_wait::{holds, until};
+
 use super::{health, start, stop};
 use crate::admin::{configuring, member_status};
 use crate::base::node_data;
@@ -12,8 +14,6 @@ use crate::error::{Failure, Outcome};
 use crate::output::{Format, Output};
 use crate::session::Session;
 use crate::state::{NetworkFile, NodeEntry};
-
-const POLL: Duration = Duration::from_millis(50);
 
 /// Starts `node` anew as this program, and waits until it has what the others have. An orderer hands leadership over as it ends, and
 /// does not end while another is missing. Nor does a peer that the channel cannot spare, or a node that could not start on its data.
@@ -88,16 +88,14 @@ async fn replace_process(file: &NetworkFile, node: &NodeEntry, patience: Duratio
 
 /// Waits until its supervisor has started it.
 async fn back(node: &NodeEntry, deadline: Instant) -> Outcome<()> {
-    while Process::of_file(&node.pid_file).is_none() || health::healthy(node).is_err() {
-        if let Some(failure) = health::healthy(node).err().and_then(|it| health::degraded(&it)) {
-            return Err(failure.at(&node.name));
+    until(deadline, || async {
+        let health = health::healthy(node);
+        if let Some(failure) = health.as_ref().err().and_then(|reason| health::degraded(reason)) {
+            return Err(failure.at(&node.name).into());
         }
-        if Instant::now() >= deadline {
-            return Err(
-                supervisor::not_restarted(&format!("carecord@{}", node.name)).at(&node.name)
-            );
-        }
-        tokio::time::sleep(POLL).await;
-    }
-    Ok(())
+        holds(Process::of_file(&node.pid_file).is_some() && health.is_ok(), || {
+            supervisor::not_restarted(&format!("carecord@{}", node.name)).at(&node.name)
+        })
+    })
+    .await
 }

@@ -4,6 +4,7 @@ use std::time::{Duration, Instant};
 
 use carecord_ca::service::PASSPHRASE_VARIABLE;
 use carecord_monitoring::otlp;
+use carecord_wait::{NotYet, holds, until_blocking};
 
 use super::{health, lost_chain, moves};
 use crate::admin::ca_client::ca_of;
@@ -16,7 +17,6 @@ use crate::error::{Failure, Outcome};
 use crate::output::Output;
 use crate::state::{NetworkFile, NodeEntry};
 
-const POLL: Duration = Duration::from_millis(20);
 /// How long a failing node gets to exit.
 const EXIT_PATIENCE: Duration = Duration::from_secs(6);
 
@@ -63,14 +63,11 @@ pub fn start(file: &NetworkFile, patience: Duration, output: Output) -> Outcome<
 fn await_exits(file: &NetworkFile) {
     let is_failing = |node: &NodeEntry| {
         let is_expected =
-            |reason: &str| health::degraded(reason).is_some() || reason.contains("catching up");
+            |reason: &str| health::degraded(reason).is_some() || health::is_catching_up(reason);
         Process::of_file(&node.pid_file).is_some()
             && health::healthy(node).is_err_and(|it| !is_expected(&it))
     };
-    let deadline = Instant::now() + EXIT_PATIENCE;
-    while file.nodes.iter().any(is_failing) && Instant::now() < deadline {
-        std::thread::sleep(POLL);
-    }
+    let _ = until_blocking(EXIT_PATIENCE, || holds(!file.nodes.iter().any(is_failing), || ()));
 }
 
 /// The same for one node.
@@ -119,7 +116,7 @@ fn spawn(node: &NodeEntry) -> Outcome<Started> {
 }
 
 fn wait_healthy(node: &NodeEntry, mut started: Started, deadline: Instant) -> Outcome<()> {
-    loop {
+    until_blocking(deadline, || {
         // Before it is ready, the answer at its address may be that of another network's node.
         let is_own_answer = started.is_ready()?;
         let reason = match health::healthy(node) {
@@ -128,13 +125,9 @@ fn wait_healthy(node: &NodeEntry, mut started: Started, deadline: Instant) -> Ou
             Err(reason) => reason,
         };
         if let Some(failure) = health::degraded(&reason).filter(|_| is_own_answer) {
-            return Err(failure.at(&node.name));
+            return Err(failure.at(&node.name).into());
         }
-        if Instant::now() >= deadline {
-            return Err(Failure::new(Code::NodeSlow, format!("not healthy in time: {reason}"))
-                .at(&node.name)
-                .hint(format!("its log is {}", node.log_file.display())));
-        }
-        std::thread::sleep(POLL);
-    }
+        let slow = Failure::new(Code::NodeSlow, format!("not healthy in time: {reason}"));
+        Err(NotYet(slow.at(&node.name).hint(format!("its log is {}", node.log_file.display()))))
+    })
 }

@@ -2,14 +2,15 @@
 
 use std::fs::{File, TryLockError};
 use std::io::ErrorKind;
-use std::time::Duration;
 
+use carecord_wait::{Deadline, NotYet, until};
+
+use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::output::Output;
 use crate::state::NetworkDir;
 
-/// The lock is polled, so that Ctrl-C ends the wait.
-const POLL: Duration = Duration::from_millis(100);
+const WAITING: &str = "waiting for another command that starts or stops this network";
 
 /// Other commands wait until this is dropped, or its process ends.
 #[must_use = "the turn ends when this is dropped"]
@@ -29,15 +30,16 @@ pub(crate) async fn take_turn(dir: &NetworkDir, output: Output) -> Outcome<Turn>
         Err(error) => return Err(Failure::file(&path, &error)),
     };
     let mut has_told = false;
-    loop {
-        match lock.try_lock() {
-            Ok(()) => return Ok(Turn { _lock: Some(lock) }),
-            Err(TryLockError::Error(error)) => return Err(Failure::file(&path, &error)),
-            Err(TryLockError::WouldBlock) if !has_told => {
-                output.note("waiting for another command that starts or stops this network");
-                has_told = true;
+    let mut try_lock = || match lock.try_lock() {
+        Err(TryLockError::WouldBlock) => {
+            if !std::mem::replace(&mut has_told, true) {
+                output.note(WAITING);
             }
-            Err(TryLockError::WouldBlock) => tokio::time::sleep(POLL).await,
+            Err(NotYet(Failure::new(Code::Waiting, WAITING)))
         }
-    }
+        locked => Ok(locked.map_err(|error| Failure::file(&path, &error.into()))?),
+    };
+    // The lock is polled, so that Ctrl-C ends the wait.
+    until(Deadline::NEVER, || std::future::ready(try_lock())).await?;
+    Ok(Turn { _lock: Some(lock) })
 }

@@ -7,6 +7,7 @@ use carecord_health::access::CLOCK_SKEW;
 use carecord_health::home;
 use carecord_proto::carecord::vault::CustodianResponse;
 use carecord_sdk::vault::{PeerAt, Vault};
+use carecord_wait::{Deadline, holds, until};
 use futures::StreamExt;
 use futures::future::{join, join_all};
 
@@ -22,7 +23,6 @@ pub(super) const CHANNELS_AT_ONCE: usize = 16;
 const LAG_MAX: u64 = 100;
 /// A node that lacks a block must commit one in this time. Otherwise it is stuck, however few it lacks.
 const PROGRESS_TIMEOUT: Duration = Duration::from_secs(5);
-const PROGRESS_POLL: Duration = Duration::from_millis(100);
 const VAULT_TIMEOUT: Duration = Duration::from_secs(3);
 
 pub(super) async fn channels(session: &Session) -> Vec<Channel> {
@@ -71,11 +71,9 @@ async fn current_nodes<'a>(session: &'a Session, channel: &'a ChannelEntry) -> V
     let heights = member_status::heights(session, channel).await;
     let highest = heights.iter().map(|(_, height)| *height).max().unwrap_or(0);
     let judging = heights.into_iter().map(async |(node, height)| {
-        let advances = async {
-            while member_status::height(session, node, &channel.name).await <= Some(height) {
-                tokio::time::sleep(PROGRESS_POLL).await;
-            }
-        };
+        let advances = until(Deadline::NEVER, || async {
+            holds(member_status::height(session, node, &channel.name).await > Some(height), || ())
+        });
         let is_current = match highest - height {
             0 => true,
             1..=LAG_MAX => tokio::time::timeout(PROGRESS_TIMEOUT, Box::pin(advances)).await.is_ok(),

@@ -1,7 +1,9 @@
 //! The last step: every peer holds the same chain.
 
 use std::collections::BTreeSet;
-use std::time::{Duration, Instant};
+use std::time::Duration;
+
+use carecord_wait::{NotYet, until};
 
 use crate::chain::{self, Tip};
 use crate::error::Outcome;
@@ -10,24 +12,26 @@ use crate::session::Session;
 use super::report::NodeTip;
 
 const PATIENCE: Duration = Duration::from_secs(30);
-const POLL: Duration = Duration::from_millis(100);
 
 /// Waits until all peers are at the same height; then whether hashes are equal too.
 pub(super) async fn agree(session: &Session, channel: &str) -> Outcome<(Vec<NodeTip>, bool)> {
-    let deadline = Instant::now() + PATIENCE;
-    loop {
-        let tips = tips(session, channel).await?;
-        let peers = || tips.iter().filter(|node| node.role == "peer");
-        let heights: BTreeSet<u64> = peers().map(|node| node.tip.height).collect();
-        if heights.len() == 1 || Instant::now() >= deadline {
-            let chains: BTreeSet<(&str, Option<&str>)> = peers()
-                .map(|node| (node.tip.header_hash.as_str(), node.tip.commit_hash.as_deref()))
-                .collect();
-            let agree = heights.len() == 1 && chains.len() == 1;
-            return Ok((tips, agree));
+    let level = until(PATIENCE, || async {
+        match tips(session, channel).await {
+            Ok(tips) if count_among_peers(&tips, |tip| tip.height) != 1 => Err(NotYet(Ok(tips))),
+            ended => Ok(ended),
         }
-        tokio::time::sleep(POLL).await;
-    }
+    });
+    let tips = level.await.unwrap_or_else(|last| last)?;
+    let chains = count_among_peers(&tips, |tip| {
+        (tip.height, tip.header_hash.clone(), tip.commit_hash.clone())
+    });
+    Ok((tips, chains == 1))
+}
+
+/// How many different values the peers have.
+fn count_among_peers<T: Ord>(tips: &[NodeTip], value: impl Fn(&crate::chain::Tip) -> T) -> usize {
+    let peers = tips.iter().filter(|node| node.role == "peer");
+    BTreeSet::from_iter(peers.map(|node| value(&node.tip))).len()
 }
 
 async fn tips(session: &Session, channel: &str) -> Outcome<Vec<NodeTip>> {

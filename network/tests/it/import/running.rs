@@ -5,6 +5,7 @@ use std::path::Path;
 use carecord::node::config::NodeConfig;
 use carecord::state::{NetworkDir, NetworkFile};
 use carecord_ca::service::Limits;
+use carecord_wait::eventually_blocking;
 
 use super::fabric::{self, Fabric};
 use crate::support::Running;
@@ -76,13 +77,7 @@ fn imported_hosts_continue_at_the_next_block() {
 
 /// The orderer adopts the chain a few seconds after its start.
 fn wait_until_healthy(host: &Running) {
-    for _ in 0..300 {
-        if host.attempt("network status").is_ok() {
-            return;
-        }
-        std::thread::sleep(std::time::Duration::from_millis(200));
-    }
-    host.run("network status");
+    eventually_blocking(|| host.attempt("network status"));
 }
 
 fn as_fabric(file: &NetworkFile, hosts: &[Running]) -> Fabric {

@@ -5,9 +5,9 @@ mod further;
 use std::io::Read;
 use std::path::Path;
 use std::process::Command;
-use std::time::{Duration, Instant};
 
 use carecord_proto::testdata;
+use carecord_wait::eventually_blocking;
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
@@ -193,11 +193,9 @@ fn the_hosts_of_afdb3a80_keep_their_record_their_consortium_and_their_backup_sch
         let backups = listed["backups"].as_array().unwrap();
         backups.iter().any(|backup| backup["manifest"]["schedule"] == *schedule)
     };
-    let deadline = Instant::now() + Duration::from_secs(300);
-    while !expected["backups"]["schedules"].as_object().unwrap().values().all(has_backup) {
-        assert!(Instant::now() < deadline, "a stored schedule takes no backup");
-        std::thread::sleep(Duration::from_millis(500));
-    }
+    eventually_blocking(|| {
+        expected["backups"]["schedules"].as_object().unwrap().values().all(has_backup)
+    });
     for host in hosts.1 {
         let applied = hosts.run(host, &format!("consortium apply {root}/consortium.toml"));
         assert_eq!(applied["steps_taken"], 0, "{applied}");

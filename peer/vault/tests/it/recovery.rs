@@ -13,6 +13,7 @@ use carecord_sdk::vault::NamedBy;
 use carecord_sdk::wrap;
 use carecord_vault::Ledger;
 use carecord_vault::limits::RECORDS_PER_COMPARISON;
+use carecord_wait::eventually;
 
 use crate::copies::Fleet;
 use crate::shares::{on_disk, refused};
@@ -135,12 +136,7 @@ impl Scene {
     /// Runs the vaults' own work until the condition holds.
     pub(crate) async fn until(&self, condition: impl AsyncFn() -> bool) {
         let _work = Vec::from_iter(self.running().map(|at| self.fleet.work(at)));
-        let holds = async {
-            while !condition().await {
-                tokio::time::sleep(Duration::from_millis(500)).await;
-            }
-        };
-        tokio::time::timeout(Duration::from_secs(120), holds).await.unwrap();
+        eventually(|| condition()).await;
     }
 
     /// Starts a vault as a peer does.

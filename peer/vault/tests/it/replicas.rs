@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use carecord_proto::carecord::vault::Wrap;
 use carecord_sdk::vault::{NamedBy, Vault};
+use carecord_wait::eventually;
 use tempfile::TempDir;
 
 use crate::world::running::acquaint;
@@ -47,12 +48,7 @@ impl Pair {
     /// Waits until so many replicas have all of the vault's data.
     async fn wait_for(&self, vault: &Running, in_sync: usize) {
         let operator = self.ward.with_certificate("hospital-admin");
-        let waiting = async {
-            while vault.in_sync(&operator).await != in_sync {
-                tokio::time::sleep(Duration::from_millis(50)).await;
-            }
-        };
-        tokio::time::timeout(Duration::from_secs(20), waiting).await.unwrap();
+        eventually(|| async { vault.in_sync(&operator).await == in_sync }).await;
     }
 
     /// A record with its content and the patient's share in one vault.

@@ -19,7 +19,7 @@ use prost::Message;
 use tonic::Streaming;
 
 use crate::codes::Code;
-use crate::error::{Failure, Outcome};
+use crate::error::{Failure, Outcome, Symptom};
 use crate::session::{Session, unreachable};
 use crate::state::{NodeEntry, UserEntry};
 
@@ -173,7 +173,8 @@ fn ended(
         (status, _) => {
             let name = status.as_str_name();
             let cause = format!("the stream of channel {channel} ended with {name}{why}");
-            Failure::new(Code::Deliver, cause)
+            let symptom = (status == Status::ServiceUnavailable).then_some(Symptom::NoLeader);
+            Failure::new(Code::Deliver, cause).showing(symptom)
         }
     };
     failure.at(&node.name)

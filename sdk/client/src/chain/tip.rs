@@ -7,6 +7,7 @@ use carecord_proto::common::{Block, BlockchainInfo};
 use carecord_proto::envelope::Opened;
 use carecord_proto::protos::TxValidationCode;
 use carecord_proto::wellformed::open_envelope;
+use carecord_wait::{NotYet, until};
 use futures::future::try_join_all;
 use prost::Message;
 use serde::Serialize;
@@ -24,7 +25,6 @@ const SETTLE_AWAY: Duration = Duration::from_secs(2);
 const ANSWER_REDUNDANT: Duration = Duration::from_millis(300);
 /// For a block that is on its way to a distant peer.
 const BLOCK_IN_FLIGHT: Duration = Duration::from_millis(500);
-const SETTLE_POLL: Duration = Duration::from_millis(10);
 
 /// The time of a committed block's last valid transaction, in Unix seconds. Its endorsers have compared it with their clocks.
 pub fn time_of(block: &Block) -> Option<i64> {
@@ -136,16 +136,21 @@ pub async fn settle(session: &Session, channel: &str) -> Outcome<()> {
         if height.is_none_or(|it| it >= target) {
             continue;
         }
-        let deadline = tokio::time::Instant::now() + settle_timeout(session, node);
-        while height_if_there(session, node, channel).await?.is_some_and(|it| it < target) {
-            if tokio::time::Instant::now() >= deadline {
-                if !node.is_here() {
-                    break;
-                }
-                let cause = format!("the peer does not reach height {target} of channel {channel}");
+        let reached = until(settle_timeout(session, node), || async {
+            match height_if_there(session, node, channel).await {
+                Ok(Some(height)) if height < target => Err(NotYet(height)),
+                answer => Ok(answer),
+            }
+        });
+        match reached.await {
+            Ok(answer) => answer.map(drop)?,
+            Err(_) if !node.is_here() => {}
+            Err(height) => {
+                let cause = format!(
+                    "the peer does not reach height {target} of channel {channel}; it is at {height}"
+                );
                 return Err(Failure::new(Code::Deadline, cause).at(&node.name));
             }
-            tokio::time::sleep(SETTLE_POLL).await;
         }
     }
     Ok(())

@@ -344,7 +344,11 @@ fn short_name(entry: &LoggedAction, is_shared: bool) -> String {
 }
 
 fn purpose(action: &LoggedAction) -> &'static str {
-    action.ground.map(Ground::as_str).or(action.purpose.map(Purpose::as_str)).unwrap_or_default()
+    action
+        .ground
+        .map(Ground::as_str)
+        .or_else(|| action.purpose.map(Purpose::as_str))
+        .unwrap_or_default()
 }
 
 fn decision(action: &LoggedAction) -> &'static str {

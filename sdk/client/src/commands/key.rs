@@ -7,6 +7,7 @@ use carecord_health::ids::{Id, KeyHash};
 use carecord_health::model::Record;
 use carecord_health::vocabulary::{Purpose, Role};
 use carecord_sdk::Effect;
+use carecord_sdk::health::calls;
 use carecord_sdk::health::{approve_recovery, recovery, start_recovery};
 use carecord_sdk::wrap::EncryptionKey;
 use clap::{Args, Subcommand};
@@ -254,8 +255,8 @@ async fn recover(me: &Acting, step: Lost, enrol: Enrol) -> Outcome<()> {
 /// Creates the user who is to take a patient's place, if the ledger would start a recovery. Returns their key.
 async fn new_successor(me: &Acting, name: &str, patient: &Id, enrol: Enrol) -> Outcome<KeyHash> {
     // A dry run, with a key hash that nobody has.
-    let args = [patient.to_string(), "0".repeat(64)];
-    me.ask(async |it| it.contract().evaluate("identity:StartRecovery", args.clone()).await).await?;
+    let no_key = KeyHash::new("0".repeat(64)).expect("64 hex digits are a key hash");
+    me.ask(async |it| it.preview(calls::identity::start_recovery(patient, &no_key)).await).await?;
     let user = &enrol(me.session.dir(), &me.user.organisation, name)?;
     Wallet::succeed(user, patient)?;
     key_hash(user)

@@ -3,21 +3,18 @@
 use std::path::PathBuf;
 
 use carecord_health::consent::decision::purposes_of;
-use carecord_health::error as refusal;
 use carecord_health::vocabulary::{Purpose, Role};
 use carecord_sdk::health::Person;
+use carecord_sdk::health::calls;
 use carecord_sdk::{Contract, Network};
 use clap::Args;
 
 use crate::circles::Partial;
 use crate::codes::Code;
-use crate::error::{Failure, Outcome};
+use crate::error::{Failure, Outcome, Symptom};
 use crate::output::{Output, shell_word};
 use crate::session::{Session, from_sdk, issuer, takes_connections};
 use crate::state::{NodeEntry, UserEntry, read_credential};
-
-/// Function that answers who is registered, and refuses everybody else.
-const WHO_AM_I: &str = "identity:Me";
 
 /// Which network.
 #[derive(Debug, Clone, Args)]
@@ -147,14 +144,14 @@ impl Caller {
         let user = self.user(session)?;
         session.prefer_current_peers(user, self.chain.channel(session)?).await?;
         let person = session.person(user, self.chain.channel(session)?)?;
-        let known = person.contract().evaluate(WHO_AM_I, Vec::<String>::new()).await;
+        let known = person.call(calls::identity::me()).await;
         // Administrators have no registration. The command's own call then says which roles it is for.
         if known.as_ref().is_err_and(|error| error.is_refused(carecord_chaincode::codes::ROLE.id)) {
             return Ok(person);
         }
         known.map_err(|error| {
             let failure = from_sdk(&error);
-            if !failure.is(refusal::PERSON) || !failure.cause().contains("registered") {
+            if !failure.shows(Symptom::Unregistered) {
                 return failure;
             }
             let name = session.file().full_name(user);
@@ -175,7 +172,8 @@ impl Caller {
             let homes = person.homes().await.map_err(|error| from_sdk(&error))?;
             let home = homes.iter().find(|it| it.channel == at_home.channel_name());
             let hospital = home.map(|it| it.hospital.as_str());
-            let proposal = at_home.contract().proposal(WHO_AM_I).organisations(hospital);
+            let proposal =
+                calls::identity::me().proposal(at_home.contract()).organisations(hospital);
             async { proposal.build()?.evaluate().await }.await.map_err(|error| from_sdk(&error))?;
         }
         Ok(person)
@@ -210,7 +208,7 @@ impl Caller {
         let channel = channel.filter(|it| carecord_health::circle::parent(it).is_none())?;
         let person = session.person(self.user(session).ok()?, channel).ok()?;
         let person = person.through_other_members().ok()?;
-        person.contract().evaluate(WHO_AM_I, Vec::<String>::new()).await.ok()?;
+        person.call(calls::identity::me()).await.ok()?;
         Some(person)
     }
 
@@ -234,10 +232,10 @@ impl Caller {
     fn reason(&self, failure: &Failure) -> Option<String> {
         let session = self.open().ok()?;
         let user = self.user(&session).ok()?;
-        if failure.cause().contains("access denied: channel") {
+        if failure.shows(Symptom::ChannelDenied) {
             return session.own_fault(user, self.chain.channel(&session).ok()?);
         }
-        if !failure.cause().contains("invalid peer certificate") {
+        if !failure.shows(Symptom::UntrustedCertificate) {
             return None;
         }
         let node = match &self.chain.node {

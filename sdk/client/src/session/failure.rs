@@ -6,14 +6,12 @@ use carecord_sdk::{Error, Refused};
 use tonic::{Code as Grpc, Status};
 
 use crate::codes::{self, Code};
-use crate::error::{Exit, Failure};
+use crate::error::{Exit, Failure, Symptom};
 
 /// What the codes of chaincodes begin with.
 const CHAINCODE_CODE: &str = "CR-CC-";
 /// What the codes of vaults, keys and ciphertexts begin with.
 const VAULT_CODE: &str = "CR-VLT-";
-/// How the cause begins if a vault failed.
-const VAULT_STEP: &str = "vault: ";
 /// Codes of callers whose organisation or who themselves are not registered.
 const NOT_REGISTERED: [&str; 2] = [ORG.id, PERSON.id];
 const REGISTER: &str = "`carecord identity register NAME` registers a person and the organisation";
@@ -73,7 +71,36 @@ const COMMANDS: [(&str, &str); 18] = [
 
 /// Turns an SDK error into a failure with code, exit code and hint.
 pub fn from_sdk(error: &Error) -> Failure {
-    described(error.underlying()).after(error.effect())
+    let underlying = error.underlying();
+    described(underlying).showing(symptom_of(underlying)).after(error.effect())
+}
+
+fn symptom_of(error: &Error) -> Option<Symptom> {
+    if let Some(Refused { code, reason, .. }) = error.refused().filter(|it| !it.code.is_empty()) {
+        // The contract has one code for every caller whom it does not admit.
+        let is_unregistered = code == PERSON.id && reason.contains("registered");
+        return is_unregistered.then_some(Symptom::Unregistered);
+    }
+    match error {
+        Error::Commit { code: TxValidationCode::EndorsementPolicyFailure, .. } => {
+            Some(Symptom::PolicyUnmet)
+        }
+        Error::Gateway { step: "vault", .. } => Some(Symptom::OfVault),
+        Error::Gateway { status, details, .. } => {
+            let details = details.iter().map(|detail| detail.message.as_str());
+            details.chain([status.message()]).find_map(symptom_in)
+        }
+        _ => None,
+    }
+}
+
+/// Neither Fabric's gateway nor the TLS library gives these a code.
+fn symptom_in(message: &str) -> Option<Symptom> {
+    let known = [
+        ("access denied: channel", Symptom::ChannelDenied),
+        ("invalid peer certificate", Symptom::UntrustedCertificate),
+    ];
+    known.into_iter().find(|(text, _)| message.contains(text)).map(|(_, symptom)| symptom)
 }
 
 fn described(error: &Error) -> Failure {
@@ -153,7 +180,7 @@ impl Failure {
 
     /// Whether a record failed to open for a reason of its own or of its vaults, so that other records may still open.
     pub fn is_of_record(&self) -> bool {
-        self.code().starts_with(VAULT_CODE) || self.cause().starts_with(VAULT_STEP)
+        self.code().starts_with(VAULT_CODE) || self.shows(Symptom::OfVault)
     }
 }
 

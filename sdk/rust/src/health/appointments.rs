@@ -1,32 +1,32 @@
 //! Appointments: slots, requests, batches that are solved and verified here, picks and visits.
 
 use carecord_health::appointments::{
-    BatchPart, PART, handed,
+    PART, handed,
     matching::{self, Batch, Solution, Weights},
     model::{BatchHead, BatchResult, Match},
     words::PickReason,
 };
 use carecord_health::ids::Id;
 
-use super::{Person, json, parse};
+use super::Person;
+use crate::health::calls;
 use crate::{Contract, Error};
 
 /// Has a frozen batch matched: on the ledger if it is small enough, otherwise here, with the proof handed in.
 pub async fn run_batch(admin: &Contract, head: &BatchHead) -> Result<BatchResult, Error> {
     let admin = &admin.routed_once();
     if head.requests.max(head.slots) as usize <= matching::SOLVE_MAX {
-        return parse(&admin.submit("appointments:RunMatching", [head.id.to_string()]).await?);
+        return calls::appointments::run_matching(&head.id).send(admin).await;
     }
     let handed = handed(&matching::assign(&frozen(admin, head).await?));
-    let args = [head.id.to_string(), json(&handed.slots), json(&handed.prices)];
-    parse(&admin.submit("appointments:SubmitMatching", args).await?)
+    calls::appointments::submit_matching(&head.id, &handed.slots, &handed.prices).send(admin).await
 }
 
 /// Checks the proof of a batch that was run against what was frozen, here and not at a peer.
 pub async fn verify_batch(contract: &Contract, batch: &Id) -> Result<i128, Error> {
-    let (contract, id) = (&contract.routed_once(), batch.to_string());
-    let head: BatchHead = parse(&contract.evaluate("appointments:GetBatch", [id.clone()]).await?)?;
-    let result: BatchResult = parse(&contract.evaluate("appointments:GetResult", [id]).await?)?;
+    let contract = &contract.routed_once();
+    let head = calls::appointments::get_batch(batch).send(contract).await?;
+    let result = calls::appointments::get_result(batch).send(contract).await?;
     let frozen = frozen(contract, &head).await?;
     let prices = result.proof.prices.iter().map(|price| price.get()).collect();
     let solution = Solution { slots: result.proof.slots, prices };
@@ -38,8 +38,8 @@ pub async fn verify_batch(contract: &Contract, batch: &Id) -> Result<i128, Error
 async fn frozen(contract: &Contract, head: &BatchHead) -> Result<Batch, Error> {
     let (mut demands, mut supplies) = (Vec::new(), Vec::new());
     for part in 0..(head.requests.max(head.slots) as usize).div_ceil(PART) {
-        let args = [head.id.to_string(), part.to_string()];
-        let read: BatchPart = parse(&contract.evaluate("appointments:GetBatchPart", args).await?)?;
+        let read =
+            calls::appointments::get_batch_part(&head.id, part as u32).send(contract).await?;
         demands.extend(read.demands);
         supplies.extend(read.supplies);
     }
@@ -54,9 +54,10 @@ impl Person {
         slot: &Id,
         reason: Option<PickReason>,
     ) -> Result<Match, Error> {
-        let mut args = vec![request.to_string(), slot.to_string()];
-        let Some(reason) = reason else { return self.submit("appointments:Claim", args).await };
-        args.push(reason.as_str().to_owned());
-        self.submit("appointments:ClaimBecause", args).await
+        let call = match reason {
+            Some(reason) => calls::appointments::claim_because(request, slot, &reason),
+            None => calls::appointments::claim(request, slot),
+        };
+        self.call(call).await
     }
 }

@@ -7,13 +7,14 @@ use prost::Message;
 use tonic::Status;
 
 use super::{Person, UNKNOWN_PEER, json};
+use crate::health::calls;
 use crate::proof::{ENTRY_VERSION, ORGANISATIONS_MIN};
 use crate::{Error, attestation};
 
 impl Person {
     /// The audit log of a ward of the caller's.
     pub async fn audit_of_ward(&self, ward: &Id) -> Result<Vec<Entry>, Error> {
-        self.list_for(ward, "audit:ListMine").await
+        self.list_for(ward, calls::audit::list_mine).await
     }
 
     /// Collects the proof of an entry: signed statements about it from the peers of all organisations that answer, of two

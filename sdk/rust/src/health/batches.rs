@@ -19,9 +19,10 @@ use carecord_health::vocabulary::Purpose;
 use futures::{StreamExt, TryStreamExt, stream};
 
 use super::records::{Access, opened};
-use super::{Opened, Person, json};
+use super::{Opened, Person};
 use crate::Error;
 use crate::effect::persist;
+use crate::health::calls;
 use fetching::Shares;
 
 /// Bytes of the records of one batch, which are in memory together. A larger record is a batch of its own.
@@ -126,15 +127,14 @@ impl Person {
         purpose: Purpose,
     ) -> Result<Option<(Vec<OpenResult>, String)>, Error> {
         let [first, _, ..] = batch.0[..] else { return Ok(None) };
-        let ids = Vec::from_iter(batch.0.iter().map(|record| &record.id));
-        let args = [first.owner.to_string(), json(&ids), purpose.as_str().to_owned()];
-        let (results, tx_id): (Vec<OpenResult>, _) =
-            match Box::pin(self.submit_noted("records:OpenMany", args)).await {
-                Err(error) if error.is_of_older_peer() || error.is_too_large() => return Ok(None),
-                answer => answer?,
-            };
-        let fits = |(id, result): (&&Id, &OpenResult)| {
-            result.record.as_ref().is_none_or(|record| record.id == **id)
+        let ids = Vec::from_iter(batch.0.iter().map(|record| record.id.clone()));
+        let open = calls::records::open_many(&first.owner, &ids, &purpose);
+        let (results, tx_id) = match Box::pin(self.submit_noted(open)).await {
+            Err(error) if error.is_of_older_peer() || error.is_too_large() => return Ok(None),
+            answer => answer?,
+        };
+        let fits = |(id, result): (&Id, &OpenResult)| {
+            result.record.as_ref().is_none_or(|record| record.id == *id)
         };
         if results.len() != ids.len() || !ids.iter().zip(&results).all(fits) {
             return Err(Error::Answer("results for other records than were asked for"));

@@ -106,7 +106,17 @@ impl<T> Call<T> {
     ///
     /// It goes to the home channel that it belongs on, see [`Contract::routed`].
     pub async fn send(&self, contract: &Contract) -> Result<T, Error> {
-        (self.decode)(&self.request.send(contract).await?)
+        self.send_as_routed(&contract.routed_once()).await
+    }
+
+    /// Like [`Self::send`], but a contract without routing keeps to its own channel.
+    pub(crate) async fn send_as_routed(&self, contract: &Contract) -> Result<T, Error> {
+        (self.decode)(&self.request.send(contract.clone()).await?)
+    }
+
+    /// Reads the result of a proposal that was made from this call.
+    pub(crate) fn decode(&self, result: &Bytes) -> Result<T, Error> {
+        (self.decode)(result)
     }
 }
 
@@ -130,9 +140,9 @@ impl Request {
     }
 
     /// Boxed, so that the futures of all callers stay small.
-    fn send(&self, contract: &Contract) -> BoxFuture<'static, Result<Bytes, Error>> {
-        let (proposal, is_submit, contract) =
-            (self.proposal(contract), self.is_submit, contract.routed_once());
+    fn send(&self, contract: Contract) -> BoxFuture<'static, Result<Bytes, Error>> {
+        let proposal = self.proposal(&contract);
+        let is_submit = self.is_submit;
         Box::pin(async move {
             if is_submit { contract.commit(proposal).await } else { contract.query(proposal).await }
         })
@@ -144,7 +154,7 @@ impl Person {
     ///
     /// If endorsers refuse it for insufficient funds, it compacts the caller's credits and retries once.
     pub async fn call<T>(&self, call: Call<T>) -> Result<T, Error> {
-        (call.decode)(&self.with_funds(|| call.request.send(&self.contract)).await?)
+        (call.decode)(&self.with_funds(|| call.request.send(self.contract.routed_once())).await?)
     }
 
     /// Evaluates a call, even if its function is declared as `submit`. The ledger does not change.
@@ -167,11 +177,11 @@ impl Person {
     }
 
     /// See [`Self::agreed`]. Transient fields are not sent, because any organisation may be asked.
-    pub(super) async fn agreed_call<T: DeserializeOwned>(&self, call: Call<T>) -> Result<T, Error> {
-        self.agreed(call.function(), call.arguments()).await
+    pub(super) async fn agreed_call<T>(&self, call: Call<T>) -> Result<T, Error> {
+        call.decode(&self.agreed(call.function(), call.arguments()).await?)
     }
 
-    pub(super) async fn agreed_pages<T: DeserializeOwned>(
+    pub(super) async fn agreed_pages<T>(
         &self,
         page: impl Fn(&str, u32) -> Call<Page<T>>,
     ) -> Result<Vec<T>, Error> {

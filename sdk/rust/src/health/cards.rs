@@ -6,7 +6,6 @@ use std::io::{Read, Seek};
 use bytes::Bytes;
 use carecord_health::ids::Id;
 use carecord_health::model::Record;
-use carecord_health::records::ListAccess;
 use carecord_health::vocabulary::Purpose;
 use carecord_proto::carecord::vault::{SealedCard, Wrap};
 use futures::{StreamExt, TryStreamExt, stream};
@@ -20,6 +19,7 @@ use super::storing::Draft;
 use super::{Person, Upload};
 use crate::card::Card;
 use crate::effect::persist;
+use crate::health::calls;
 use crate::{Error, wrap};
 
 /// Patients whose cards are asked for at the same time.
@@ -173,8 +173,7 @@ impl Person {
         chart: &[Record],
         purpose: Purpose,
     ) -> Result<Vec<(Id, Card)>, Error> {
-        let args = [patient.to_string(), purpose.as_str().to_owned()];
-        let (_, tx_id) = &self.submit_noted::<ListAccess>("records:Browse", args).await?;
+        let (_, tx_id) = &self.submit_noted(calls::records::browse(patient, &purpose)).await?;
         let release = |keeper| async move {
             let (ids, kid) = (kept_by(keeper, chart), self.kid());
             self.vault(keeper)?.after(tx_id).release_cards(&ids, kid.as_str(), tx_id).await

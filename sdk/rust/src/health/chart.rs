@@ -15,11 +15,12 @@ use carecord_health::records::OPENED_MAX;
 use carecord_proto::carecord::vault::{ChartWrap, Wrap};
 use futures::{StreamExt, TryStreamExt, stream};
 
+use super::Person;
 use super::protection::Stored;
 use super::quorum::{at_all_but_one, at_keepers};
 use super::records::binding;
-use super::{Person, json};
 use crate::Error;
+use crate::health::calls;
 use crate::seal::DataKey;
 use crate::vault::RECORDS_PER_REQUEST;
 use crate::wrap;
@@ -40,7 +41,7 @@ pub(super) struct SealTo {
 impl Person {
     /// The caller's records; peers of two organisations agree on who keeps their keys.
     pub(super) async fn agreed_chart(&self) -> Result<Vec<Record>, Error> {
-        self.agreed_list("records:ListMine", &[]).await
+        self.agreed_pages(calls::records::list_mine).await
     }
 
     /// Seals the data keys of records out of [`Self::agreed_chart`] to a key, unless the caller has done so before; answers the
@@ -137,10 +138,10 @@ impl Person {
         &self,
         records: &[Record],
     ) -> Result<Vec<Option<DataKey>>, Error> {
-        let ids = Vec::from_iter(records.iter().map(|record| &record.id));
-        let ((), tx_id) = &match self.submit_noted("records:OpenMineToPass", [json(&ids)]).await {
+        let ids = Vec::from_iter(records.iter().map(|record| record.id.clone()));
+        let ((), tx_id) = &match self.submit_noted(calls::records::open_mine_to_pass(&ids)).await {
             Err(error) if error.is_of_older_peer() => {
-                Box::pin(self.submit_noted("records:OpenMine", [json(&ids)])).await?
+                Box::pin(self.submit_noted(calls::records::open_mine(&ids))).await?
             }
             opened => opened?,
         };

@@ -20,13 +20,13 @@ use carecord_health::claims::terms::Schedule;
 use carecord_health::claims::{Authorisation, Carry, Claim, Enrolment, Plan};
 use carecord_health::ids::{Commitment, Id, MspId};
 use carecord_health::vocabulary::Decision;
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::{Person, json, parse, random_id};
+use super::{Person, json, random_id};
 use crate::Error;
 use crate::fhir::amount::Currency;
 use crate::fhir::claim::Tariff;
+use crate::health::Call;
 
 pub use bill::Bill;
 pub use openings::{DecisionKey, Openings};
@@ -248,21 +248,20 @@ impl Person {
     }
 
     /// Submits a call whose private values the two sides' peers see, and no other unless the caller has named it a witness.
-    async fn between<T: DeserializeOwned>(
+    async fn between<T>(
         &self,
-        function: &str,
-        args: Vec<String>,
+        call: Call<T>,
         fields: Fields,
         sides: [&MspId; 2],
     ) -> Result<T, Error> {
-        let mut proposal = self.contract.proposal(function).arguments(args);
+        let mut proposal = call.proposal(&self.contract);
         for (name, bytes) in fields {
             proposal = proposal.transient(name, bytes);
         }
         let may_see =
             BTreeSet::from_iter(sides.into_iter().chain(&self.witnesses).map(MspId::as_str));
         let transaction = proposal.among(may_see).build()?.endorse().await?;
-        let result = parse(transaction.result())?;
+        let result = call.decode(transaction.result())?;
         transaction.commit().await?;
         Ok(result)
     }

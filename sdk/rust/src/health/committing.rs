@@ -18,7 +18,6 @@ use carecord_health::ids::MspId;
 use carecord_health::model::Record;
 use carecord_proto::carecord::vault::PendingKeys;
 use futures::FutureExt;
-use serde::de::IgnoredAny;
 
 use super::keepers::Under;
 use super::protection::Stored;
@@ -27,6 +26,8 @@ use super::records::binding;
 use super::{Person, parse};
 use crate::card::Card;
 use crate::effect::persist;
+use crate::health::Call;
+use crate::health::calls;
 use crate::seal::DataKey;
 use crate::vault::PENDING_WRAPS_MAX;
 use crate::wrap::{self, NEEDED};
@@ -55,21 +56,16 @@ impl Person {
     /// None if the peers tell them only after the commit: older peers, and all peers to a record's new author.
     pub(super) async fn expected_custodians(
         &self,
-        function: &str,
-        args: &[String],
+        call: Call<Vec<Custodian>>,
     ) -> Result<Vec<Custodian>, Error> {
-        match self.agreed(function, args).await {
+        match self.agreed_call(call).await {
             Err(error) if error.is_of_older_peer() || error.is_refused(ABSENT.id) => Ok(Vec::new()),
             custodians => custodians,
         }
     }
 
-    pub(super) async fn endorse_version(
-        &self,
-        function: &str,
-        version: String,
-    ) -> Result<Transaction, Error> {
-        let proposal = self.contract.proposal(function).arguments([version]).build()?;
+    pub(super) async fn endorse_version(&self, call: Call<Record>) -> Result<Transaction, Error> {
+        let proposal = call.proposal(&self.contract).build()?;
         let transaction = proposal.endorse().await?;
         self.connect_to(&parse::<Record>(transaction.result())?.keepers);
         Ok(transaction)
@@ -117,11 +113,11 @@ impl Person {
     ) -> Result<bool, Error> {
         let mut wraps = self.wraps((record, key), audience.readers.clone())?;
         wraps.extend(self.shares_for(&audience.custodians, record, key)?);
-        let (id, under) = ([record.id.to_string()], Under { tx_id, referral: "" });
+        let under = Under { tx_id, referral: "" };
         let (stored, readers, custodians) = futures::join!(
             self.store_wraps((record, key), &wraps, under, Stored::Version),
-            self.evaluate::<Vec<Recipient>>("consent:RecipientsOf", id.clone()),
-            self.evaluate::<Vec<Custodian>>("consent:Custodians", id),
+            self.call(calls::consent::recipients_of(&record.id)),
+            self.call(calls::consent::custodians(&record.id)),
         );
         stored?;
         let name = |it: &Recipient| (it.subject.clone(), it.key.registration.kid.clone());
@@ -175,7 +171,7 @@ impl Person {
     /// Before the commit only the gateway vouches for the keepers. It must not get enough shares into one vault to open a wrap.
     pub(super) async fn check_endorsed_keepers(&self, record: &Record) -> Result<(), Error> {
         let is_sound = match record.keepers.len() {
-            1 => self.agreed::<Vec<IgnoredAny>>("identity:Orgs", &[]).await?.len() == 1,
+            1 => self.agreed_call(calls::identity::orgs()).await?.len() == 1,
             count => BTreeSet::from_iter(&record.keepers).len() == count,
         };
         is_sound.then_some(()).ok_or(Error::Untrusted("a peer names too few keepers of the record"))
@@ -189,9 +185,8 @@ impl Person {
         tx_id: &str,
     ) -> Result<(), Error> {
         let me = &*self.at(&record.owner).await?;
-        let id = [record.id.to_string()];
         let (mut readers, custody) = futures::try_join!(
-            Box::pin(me.agreed::<Vec<Recipient>>("consent:RecipientsOf", &id)),
+            Box::pin(me.agreed_call(calls::consent::recipients_of(&record.id))),
             Box::pin(me.emergency_shares(record, key)),
         )?;
         let known = BTreeSet::from_iter(readers.iter().map(|it| it.subject.clone()));

@@ -1,14 +1,15 @@
 //! Consent: a patient permits or forbids, and hands data keys on to whom they permit.
 
-use carecord_health::consent::{Amendment, Answer, Grant, Grantee, NewGrant, NewScope, Recipient};
+use carecord_health::consent::{Amendment, Grant, Grantee, NewGrant, NewScope, Recipient};
 use carecord_health::error::{ABSENT, STATE, TAKEN};
 use carecord_health::ids::Id;
 use carecord_health::model::Record;
 use carecord_health::vocabulary::{Decision, Purpose, Verb};
 
 use super::repeats::is_written;
-use super::{Person, json, random_id};
+use super::{Person, random_id};
 use crate::effect::persist;
+use crate::health::calls;
 use crate::{Error, operation};
 
 impl Person {
@@ -76,7 +77,7 @@ impl Person {
 
     /// Writes a grant of any form, unless it is written already; its reader gets the keys by [`Person::hand_on_covered`].
     pub async fn permit(&self, new: &NewGrant) -> Result<Grant, Error> {
-        match self.submit("consent:Grant", [json(new)]).await {
+        match self.call(calls::consent::grant(new)).await {
             Err(error) if error.is_refused(TAKEN.id) => {
                 self.my_grants().await?.into_iter().find(|it| is_written(it, new)).ok_or(error)
             }
@@ -92,7 +93,7 @@ impl Person {
     /// Changes a grant; data keys that it covers from now on are wrapped to its grantee.
     pub async fn amend(&self, amendment: &Amendment) -> Result<Grant, Error> {
         operation(async {
-            let grant: Grant = self.submit("consent:Amend", [json(amendment)]).await?;
+            let grant = self.call(calls::consent::amend(amendment)).await?;
             self.hand_on_covered(&grant, Purpose::PatientRequest).await?;
             Ok(grant)
         })
@@ -119,7 +120,8 @@ impl Person {
 
     async fn delete_closed(&self, reader: &Id) -> Result<(), Error> {
         let Some(key) = self.subject(reader).await?.encryption_key else { return Ok(()) };
-        let closed = match self.agreed_list("records:ListClosedTo", &[reader.to_string()]).await {
+        let page = |after: &str, limit| calls::records::list_closed_to(reader, after, limit);
+        let closed = match self.agreed_pages(page).await {
             Err(error) if error.is_of_older_peer() => self.closed_one_by_one(reader).await?,
             closed => closed?,
         };
@@ -129,8 +131,7 @@ impl Person {
     async fn closed_one_by_one(&self, reader: &Id) -> Result<Vec<Record>, Error> {
         let mut closed = Vec::new();
         for record in self.agreed_chart().await? {
-            let readers: Vec<Recipient> =
-                self.agreed("consent:RecipientsOf", &[record.id.to_string()]).await?;
+            let readers = self.agreed_call(calls::consent::recipients_of(&record.id)).await?;
             closed.extend(readers.iter().all(|other| other.subject != *reader).then_some(record));
         }
         Ok(closed)
@@ -138,15 +139,14 @@ impl Person {
 
     /// Whether the caller could open a record for `purpose` now; leaves no trace.
     pub async fn may_open(&self, record: &Id, purpose: Purpose) -> Result<bool, Error> {
-        let args = [record.to_string(), purpose.as_str().to_owned()];
-        let answer: Answer = self.evaluate("consent:Check", args).await?;
+        let answer = self.call(calls::consent::check(record, &purpose)).await?;
         Ok(answer.decision == Decision::Permit)
     }
 
     /// Grants what the caller was asked for, and wraps the data keys that it covers. Idempotent while the grant holds.
     pub async fn approve_request(&self, request: &Id) -> Result<Grant, Error> {
         operation(async {
-            let grant: Grant = match self.submit("consent:Approve", [request.to_string()]).await {
+            let grant = match self.call(calls::consent::approve(request)).await {
                 Err(error) if error.is_refused(ABSENT.id) => {
                     let is_approved = |it: &Grant| it.id == *request && it.revoked.is_none();
                     self.my_grants().await?.into_iter().find(is_approved).ok_or(error)?
@@ -165,6 +165,6 @@ impl Person {
         patient: &Id,
         tags: &[Id],
     ) -> Result<Vec<Recipient>, Error> {
-        self.agreed("consent:Recipients", &[patient.to_string(), json(&tags)]).await
+        self.agreed_call(calls::consent::recipients(patient, tags)).await
     }
 }

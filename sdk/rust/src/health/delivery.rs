@@ -15,12 +15,13 @@ use carecord_health::model::{Record, RecordStatus};
 use carecord_health::vocabulary::Purpose;
 use carecord_proto::carecord::vault::KeyHolder;
 use futures::FutureExt;
-use serde::de::DeserializeOwned;
 
 use super::Person;
 use super::chart::kept_by;
 use super::quorum::at_keepers;
 use crate::effect::{Effect, aside, observed};
+use crate::health::Call;
+use crate::health::calls;
 use crate::wrap::NEEDED;
 use crate::{Error, operation};
 
@@ -203,7 +204,7 @@ impl Person {
             }
         } else if !lacking.is_empty() {
             // An author does not see the grants, so a similar record's readers are only a guess.
-            let readers: Vec<Recipient> = self.about("consent:RecipientsOf", record).await?;
+            let readers = self.about(calls::consent::recipients_of(&record.id)).await?;
             if !self.lacking(&readers, &held).is_empty() {
                 missing.to_repair.insert(record.id.clone());
             }
@@ -228,8 +229,8 @@ impl Person {
         mut lacking: BTreeSet<Id>,
         chart: &[Record],
     ) -> Result<Vec<Id>, Error> {
-        let closed: Vec<Record> =
-            self.agreed_list("records:ListClosedTo", &[reader.to_string()]).await?;
+        let page = |after: &str, limit| calls::records::list_closed_to(reader, after, limit);
+        let closed = self.agreed_pages(page).await?;
         for record in closed {
             lacking.remove(&record.id);
         }
@@ -240,12 +241,8 @@ impl Person {
     }
 
     /// What the ledger lists for a record; nothing if the caller may not write to it any more.
-    async fn about<T: DeserializeOwned>(
-        &self,
-        function: &str,
-        record: &Record,
-    ) -> Result<Vec<T>, Error> {
-        match self.evaluate(function, [record.id.to_string()]).await {
+    async fn about<T>(&self, call: Call<Vec<T>>) -> Result<Vec<T>, Error> {
+        match self.call(call).await {
             Err(error) if error.is_refused(ABSENT.id) => Ok(Vec::new()),
             listed => listed,
         }
@@ -262,7 +259,7 @@ impl Expected {
         Ok(match self.readers.entry((people, record.tags.clone(), covering)) {
             Entry::Occupied(known) => known.into_mut().as_slice(),
             Entry::Vacant(new) => {
-                new.insert(me.about("consent:RecipientsOf", record).await?).as_slice()
+                new.insert(me.about(calls::consent::recipients_of(&record.id)).await?).as_slice()
             }
         })
     }
@@ -271,7 +268,7 @@ impl Expected {
         Ok(match self.custodians.entry((record.owner.clone(), record.keepers.clone())) {
             Entry::Occupied(known) => known.into_mut().as_slice(),
             Entry::Vacant(new) => {
-                new.insert(me.about("consent:Custodians", record).await?).as_slice()
+                new.insert(me.about(calls::consent::custodians(&record.id)).await?).as_slice()
             }
         })
     }

@@ -1,10 +1,9 @@
 //! Who vouches for practitioners, and where somebody is at home.
 
 use aws_lc_rs::hmac;
-use carecord_health::identity::Located;
 use carecord_health::ids::{Commitment, MspId};
 
-use super::parse;
+use crate::health::calls;
 use crate::{Contract, Error};
 
 const CONTACT: &[u8] = b"carecord-contact-v1";
@@ -23,8 +22,7 @@ pub fn contact_index(pepper: &[u8; 32], contact: &str) -> Commitment {
 
 /// Which hospital to ask for somebody with this contact; some hospital also if nobody has it.
 pub async fn locate(admin: &Contract, index: &Commitment) -> Result<MspId, Error> {
-    let located: Located = parse(&admin.evaluate("identity:Locate", [index.to_string()]).await?)?;
-    Ok(located.home)
+    Ok(calls::identity::locate(index).send_as_routed(admin).await?.home)
 }
 
 #[cfg(test)]

@@ -22,8 +22,9 @@ use futures::stream::FuturesUnordered;
 use super::chart::kept_by;
 use super::identity::verified_key;
 use super::records::{Access, Opened, binding, opened};
-use super::{Person, json, random_id};
+use super::{Person, random_id};
 use crate::effect::persist;
+use crate::health::calls;
 use crate::seal::{self, DataKey};
 use crate::vault::RECORDS_PER_REQUEST;
 use crate::{Error, operation};
@@ -117,7 +118,7 @@ impl Person {
         let hash = hex::encode(sha256(&[salt.as_str().as_bytes(), reason.as_bytes()]));
         let reason = Commitment::new(hash).ok_or(Error::Answer("a commitment of 32 bytes"))?;
         let new = NewEmergency { id, patient: patient.clone(), reason, full };
-        let grant = self.submit("consent:BreakGlass", [json(&new)]).await?;
+        let grant = self.call(calls::consent::break_glass(&new)).await?;
         Ok(Broken { grant, salt })
     }
 
@@ -182,7 +183,7 @@ impl Person {
     /// again, they are stored again. Idempotent.
     pub async fn set_emergency(&self, preset: &EmergencyPreset) -> Result<(), Error> {
         operation(async {
-            let _: EmergencyPreset = self.submit("consent:SetEmergency", [json(preset)]).await?;
+            self.call(calls::consent::set_emergency(preset)).await?;
             let records = persist(|| self.own_chart()).await?;
             if preset.mode == EmergencyMode::Forbid {
                 return persist(|| self.delete_emergency_shares(&records)).await;
@@ -217,7 +218,7 @@ impl Person {
     }
 
     async fn custodian(&self, org: &MspId) -> Result<Option<keys::EncryptionKey>, Error> {
-        match self.evaluate("identity:Custodian", [org.to_string()]).await {
+        match self.call(calls::identity::custodian(org)).await {
             Ok(key) => Ok(Some(key)),
             Err(error) if error.is_refused(ABSENT.id) => Ok(None),
             Err(error) => Err(error),
@@ -231,8 +232,7 @@ impl Person {
         record: &Record,
         key: &DataKey,
     ) -> Result<Vec<Wrap>, Error> {
-        let id = record.id.to_string();
-        let custodians: Vec<Custodian> = self.agreed("consent:Custodians", &[id]).await?;
+        let custodians = self.agreed_call(calls::consent::custodians(&record.id)).await?;
         self.shares_for(&custodians, record, key)
     }
 

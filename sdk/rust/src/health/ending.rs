@@ -1,14 +1,17 @@
 //! Ending access: a patient ends a person's, an organisation suspends one of its people, a hospital withdraws a misfiled record.
 
-use carecord_health::consent::{Answer, EndedAccess, Grant};
+use carecord_health::consent::{EndedAccess, Grant};
 use carecord_health::error::STATE;
-use carecord_health::identity::{Acted, WardCall};
+use carecord_health::identity::WardCall;
 use carecord_health::ids::Id;
+use carecord_health::page::{PAGE_MAX, Page};
 use carecord_health::vocabulary::Decision;
 use serde::de::DeserializeOwned;
 
-use super::{Person, json, pages, parse};
+use super::{Person, follow_bookmarks};
 use crate::card::Card;
+use crate::health::Call;
+use crate::health::calls;
 use crate::{Contract, Error, operation};
 
 /// The kind of a message's card.
@@ -18,16 +21,16 @@ const NO_MESSAGES: &str = "chaincode response 500, CR-CC-030 NOT_FOUND: no grant
 
 /// Suspends a person of the administrator's organisation, on the main channel and so in all its circles. Idempotent.
 pub async fn suspend(admin: &Contract, person: &Id) -> Result<(), Error> {
-    set_status(admin, "identity:Suspend", person).await
+    set_status(admin, calls::identity::suspend(person)).await
 }
 
 /// Lets a suspended person act again. Idempotent.
 pub async fn resume(admin: &Contract, person: &Id) -> Result<(), Error> {
-    set_status(admin, "identity:Reinstate", person).await
+    set_status(admin, calls::identity::reinstate(person)).await
 }
 
-async fn set_status(admin: &Contract, function: &str, person: &Id) -> Result<(), Error> {
-    match admin.submit(function, [person.to_string()]).await {
+async fn set_status(admin: &Contract, call: Call<()>) -> Result<(), Error> {
+    match call.send_as_routed(admin).await {
         Err(error) if !error.is_refused(STATE.id) => Err(error),
         _ => Ok(()),
     }
@@ -39,7 +42,7 @@ impl Person {
     /// On the main channel it also counts in every circle. A later permit to that person by name lets them in again.
     pub async fn end_access(&self, reader: &Id) -> Result<EndedAccess, Error> {
         operation(async {
-            let ended = self.submit("consent:EndAccess", [reader.to_string()]).await?;
+            let ended = self.call(calls::consent::end_access(reader)).await?;
             self.take_keys_back(reader).await?;
             Ok(ended)
         })
@@ -55,33 +58,35 @@ impl Person {
     ) -> Result<Option<T>, Error> {
         match ward {
             Some(ward) => self.act_for(ward, function, args).await,
-            None => self.submit(function, args).await.map(Some),
+            None => self.submit(function, &args).await.map(Some),
         }
     }
 
     /// The grants of a ward of the caller's, ended ones included.
     pub async fn ward_grants(&self, ward: &Id) -> Result<Vec<Grant>, Error> {
-        self.list_for(ward, "consent:ListMine").await
+        self.list_for(ward, calls::consent::list_mine).await
     }
 
     /// All pages of a list that the caller asks for in a ward's name.
-    pub(super) async fn list_for<T: serde::de::DeserializeOwned>(
+    pub(super) async fn list_for<T>(
         &self,
         ward: &Id,
-        function: &str,
+        page: fn(&str, u32) -> Call<Page<T>>,
     ) -> Result<Vec<T>, Error> {
-        pages(&[], |args| async move {
-            let call = WardCall { function: function.to_owned(), args };
-            let act = || self.evaluate("identity:ActFor", [ward.to_string(), json(&call)]);
-            let acted: Acted = self.as_guardian(ward, act).await?;
-            parse(&acted.answer.unwrap_or_default().into())
+        follow_bookmarks(|after| async move {
+            let page = page(&after, PAGE_MAX);
+            let call =
+                WardCall { function: page.function().to_owned(), args: page.arguments().to_vec() };
+            let act = || self.preview(calls::identity::act_for(ward, &call));
+            let acted = self.as_guardian(ward, act).await?;
+            page.decode(&acted.answer.unwrap_or_default().into())
         })
         .await
     }
 
     /// Whether a patient's grants let the caller send her messages.
     pub async fn may_message(&self, patient: &Id) -> Result<bool, Error> {
-        let answer: Answer = self.evaluate("consent:MayMessage", [patient.to_string()]).await?;
+        let answer = self.call(calls::consent::may_message(patient)).await?;
         Ok(answer.decision == Decision::Permit)
     }
 

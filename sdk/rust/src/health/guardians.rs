@@ -12,8 +12,9 @@ use carecord_health::{NAME, circle};
 use serde::de::DeserializeOwned;
 
 use super::repeats::is_written;
-use super::{Person, approve_guardian, json, parse};
+use super::{Person, approve_guardian, parse};
 use crate::effect::aside;
+use crate::health::calls;
 use crate::{Error, operation};
 
 impl Person {
@@ -30,7 +31,7 @@ impl Person {
         args: Vec<String>,
     ) -> Result<Option<T>, Error> {
         let call = WardCall { function: function.to_owned(), args };
-        let act = || self.submit("identity:ActFor", [ward.to_string(), json(&call)]);
+        let act = || self.call(calls::identity::act_for(ward, &call));
         let acted = self.as_guardian(ward, act).await?;
         if !acted.done {
             return Ok(None);
@@ -59,15 +60,16 @@ impl Person {
         let home = main.at(ward).await?;
         let all = if home.is_on_home_channel() { home.wards().await? } else { Vec::new() };
         let Some(own) = all.iter().find(|it| it.patient == *ward) else { return Ok(None) };
-        self.submit("identity:ProveGuardianship", [json(own)]).await.map(Some)
+        self.call(calls::identity::prove_guardianship(own)).await.map(Some)
     }
 
     /// Grants in a ward's name, and wraps the data keys that the grant covers. Idempotent: the grant's id is the idempotency
     /// key, and [`Person::as_given_for`] finds it again from the terms.
     pub async fn grant_for(&self, ward: &Id, new: &NewGrant) -> Result<Option<Grant>, Error> {
         operation(async {
+            let call = calls::consent::grant(new);
             let grant: Option<Grant> =
-                match self.act_for(ward, "consent:Grant", vec![json(new)]).await {
+                match self.act_for(ward, call.function(), call.arguments().to_vec()).await {
                     Err(error) if error.is_refused(TAKEN.id) => {
                         let mut grants = self.ward_grants(ward).await?.into_iter();
                         Some(grants.find(|it| is_written(it, new)).ok_or(error)?)

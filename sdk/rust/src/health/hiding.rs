@@ -11,6 +11,7 @@ use carecord_health::vocabulary::{Effect, Purpose};
 
 use super::Person;
 use crate::effect::persist;
+use crate::health::calls;
 use crate::{Error, operation};
 
 impl Person {
@@ -38,12 +39,11 @@ impl Person {
 
     /// Changes the ledger, unless it says so already.
     async fn set_hidden(&self, record: &Record, hidden: bool) -> Result<(), Error> {
-        let (id, function) =
-            (record.id.to_string(), if hidden { "records:Hide" } else { "records:Unhide" });
-        match self.contract.submit(function, [id.clone()]).await {
+        let set = if hidden { calls::records::hide } else { calls::records::unhide };
+        match self.call(set(&record.id)).await {
             Err(error) if error.is_refused(STATE.id) => {
-                let args = [id, Purpose::PatientRequest.as_str().to_owned()];
-                let now: Record = self.evaluate("records:Get", args).await?;
+                let now =
+                    self.call(calls::records::get(&record.id, &Purpose::PatientRequest)).await?;
                 if now.hidden == hidden { Ok(()) } else { Err(error) }
             }
             changed => changed.map(drop),

@@ -9,8 +9,9 @@ use carecord_health::vocabulary::Role;
 use carecord_proto::hash::sha256;
 use data_encoding::BASE64;
 
-use super::{Person, json, parse};
+use super::Person;
 use crate::effect::aside;
+use crate::health::calls;
 use crate::vault::Vault;
 use crate::wrap::SUITE;
 use crate::{Contract, Error};
@@ -24,33 +25,30 @@ pub async fn register_person(
     key: &KeyHash,
     role: Role,
 ) -> Result<(), Error> {
-    let mut args = vec![id.to_string(), key.to_string()];
-    let function = match role {
-        Role::Patient => "identity:RegisterPatient",
-        Role::Practitioner => "identity:RegisterPractitioner",
-        _ => {
-            args.push(role.as_str().to_owned());
-            "identity:RegisterMember"
-        }
+    let register = match role {
+        Role::Patient => calls::identity::register_patient(id, key),
+        Role::Practitioner => calls::identity::register_practitioner(id, key),
+        _ => calls::identity::register_member(id, key, &role),
     };
-    match admin.submit(function, args.clone()).await {
+    match register.ignore_result().send_as_routed(admin).await {
         Err(error) if error.is_wrong_channel() && role == Role::Patient => {
             match admin.routed().router {
-                Some(router) => Box::pin(register_at_home(&router.pin(None), args)).await,
+                Some(router) => Box::pin(register_at_home(&router.pin(None), id, key)).await,
                 None => Err(error),
             }
         }
-        registered => registered.map(drop),
+        registered => registered,
     }
 }
 
 /// Prepares the hospital's home channel, and then registers the patient on the main channel. Only the second step takes the id.
-async fn register_at_home(main: &Contract, args: Vec<String>) -> Result<(), Error> {
+async fn register_at_home(main: &Contract, id: &Id, key: &KeyHash) -> Result<(), Error> {
     let gateway = main.network().gateway();
     let channel = home::name(main.network().name(), gateway.signer().msp_id());
     let at_home = gateway.network(&channel).contract(main.chaincode());
-    aside(at_home.submit("homes:RegisterPatient", args.clone())).await?;
-    main.submit("homes:RegisterPatient", args).await.map(drop)
+    let register = calls::homes::register_patient(id, key);
+    aside(register.send_as_routed(&at_home)).await?;
+    register.send_as_routed(main).await
 }
 
 /// Registers the key of the vault of the administrator's organisation as custodian, if the ledger has another one or none.
@@ -59,8 +57,8 @@ pub async fn register_custodian(admin: &Contract, vault: &Vault) -> Result<(), E
     let org = MspId::new(msp_id).ok_or(Error::Answer("own MSP id"))?;
     let public = vault.custodian_key().await?;
     let kid = keys::kid(SUITE, &public);
-    let current = match admin.evaluate("identity:Custodian", [org.to_string()]).await {
-        Ok(key) => Some(parse::<EncryptionKey>(&key)?.registration),
+    let current = match calls::identity::custodian(&org).send_as_routed(admin).await {
+        Ok(key) => Some(key.registration),
         Err(error) if error.is_refused(ABSENT.id) => None,
         Err(error) => return Err(error),
     };
@@ -76,7 +74,7 @@ pub async fn register_custodian(admin: &Contract, vault: &Vault) -> Result<(), E
     let signature = BASE64.encode(&network.gateway().sign(&message)?);
     let key = BASE64.encode(&public);
     let registration = KeyRegistration { kid, suite: SUITE, key, seq, previous, signature };
-    admin.submit("identity:RegisterCustodian", [json(&registration)]).await?;
+    calls::identity::register_custodian(&registration).send_as_routed(admin).await?;
     Ok(())
 }
 
@@ -84,17 +82,16 @@ impl Person {
     /// Registers the person's first encryption key, signed by their certificate key.
     pub async fn register_key(&self) -> Result<(), Error> {
         let registration = self.statement(1, None)?;
-        self.contract.submit("identity:RegisterKey", [json(&registration)]).await?;
-        Ok(())
+        self.call(calls::identity::register_key(&registration)).await
     }
 
     /// Like [`Self::subject`], but peers of two organisations must give the same answer.
     pub(super) async fn agreed_subject(&self, id: &Id) -> Result<PublicSubject, Error> {
-        let args = [id.to_string()];
+        let get = calls::identity::get(id);
         match *id == self.id {
-            true => self.agreed("identity:Get", &args).await,
+            true => self.agreed_call(get).await,
             // Only the holders of a patient's channel may learn whom the patient asks about.
-            false => self.at(&self.id).await?.agreed("identity:Get", &args).await,
+            false => self.at(&self.id).await?.agreed_call(get).await,
         }
     }
 

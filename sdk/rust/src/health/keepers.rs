@@ -19,6 +19,7 @@ use super::quorum::{LAST_PATIENCE, beside, enough};
 use super::records::binding;
 use crate::Error;
 use crate::effect::{aside, persist};
+use crate::health::calls;
 use crate::seal::DataKey;
 use crate::wrap::{self, NEEDED};
 
@@ -239,7 +240,7 @@ impl Person {
         purpose: Purpose,
     ) -> Result<(), Error> {
         self.check_keepers(record, purpose).await?;
-        let readers = self.agreed("consent:RecipientsOf", &[record.id.to_string()]).await?;
+        let readers = self.agreed_call(calls::consent::recipients_of(&record.id)).await?;
         let mut wraps = self.wraps((record, key), readers)?;
         wraps.extend(self.emergency_shares(record, key).await?);
         let under = Under { tx_id, referral: "" };
@@ -264,9 +265,9 @@ impl Person {
         purpose: Purpose,
     ) -> Result<(), Error> {
         let me = &*self.at(&record.owner).await?;
-        let args = [record.id.to_string(), purpose.as_str().to_owned()];
+
         Box::pin(me.check_is_original(record)).await?;
-        let agreed: Record = me.agreed("records:Get", &args).await?;
+        let agreed = me.agreed_call(calls::records::get(&record.id, &purpose)).await?;
         match agreed.keepers == record.keepers {
             true => Ok(()),
             false => {

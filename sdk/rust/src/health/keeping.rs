@@ -5,10 +5,10 @@ use carecord_health::error::ABSENT;
 use carecord_health::ids::{Id, MspId};
 use carecord_health::model::Tombstone;
 use carecord_health::page::PAGE_MAX;
-use carecord_health::records::Move;
 use carecord_proto::carecord::vault::SignedReceipt;
 
-use super::{Person, json, parse, random_id};
+use super::{Person, random_id};
+use crate::health::calls;
 use crate::vault::RECORDS_PER_REQUEST;
 use crate::{Contract, Error, operation};
 
@@ -98,10 +98,7 @@ impl Person {
         &self,
         records: &[Id],
     ) -> Result<Option<(Vec<Tombstone>, String)>, Error> {
-        let (left, tx_id): (Vec<Tombstone>, _) = match self
-            .submit_noted("records:EraseMany", [json(&records)])
-            .await
-        {
+        let (left, tx_id) = match self.submit_noted(calls::records::erase_many(records)).await {
             Err(error) if error.refused().is_some() || error.is_of_older_peer() => return Ok(None),
             erased => erased?,
         };
@@ -115,7 +112,7 @@ impl Person {
     async fn tombstone(&self, record: &Id) -> Result<(Tombstone, Option<String>), Error> {
         match self.erase_on_ledger(record).await {
             Err(error) if error.is_refused(ABSENT.id) => {
-                match self.agreed::<Tombstone>("records:Tombstone", &[record.to_string()]).await {
+                match self.agreed_call(calls::records::tombstone(record)).await {
                     Ok(left) if left.owner == self.id => Ok((left, None)),
                     Err(unasked) if unasked.refused().is_none() => Err(unasked),
                     _ => Err(error),
@@ -126,8 +123,7 @@ impl Person {
     }
 
     async fn erase_on_ledger(&self, record: &Id) -> Result<(Tombstone, String), Error> {
-        let (left, tx_id): (Tombstone, _) =
-            self.submit_noted("records:Erase", [record.to_string()]).await?;
+        let (left, tx_id) = self.submit_noted(calls::records::erase(record)).await?;
         (left.record == *record)
             .then_some((left, tx_id))
             .ok_or(Error::Untrusted("a peer tells of another record than was erased"))
@@ -178,14 +174,14 @@ impl Person {
 
     /// Lets the practitioners of an organisation add records for the caller.
     pub async fn grant_write(&self, org: &MspId) -> Result<Grant, Error> {
-        self.submit("records:GrantWrite", [random_id()?.to_string(), org.to_string()]).await
+        self.call(calls::records::grant_write(&random_id()?, org)).await
     }
 }
 
 /// Takes over a patient who wants to come; an administrator's act, after a certificate was issued for the patient's key.
 pub async fn accept_transfer(admin: &Contract, patient: &Id) -> Result<(), Error> {
     operation(async {
-        admin.routed_once().submit("records:AcceptTransfer", [patient.to_string()]).await?;
+        calls::records::accept_transfer(patient).send(admin).await?;
         move_on(admin, patient).await
     })
     .await
@@ -195,8 +191,7 @@ pub async fn accept_transfer(admin: &Contract, patient: &Id) -> Result<(), Error
 pub async fn move_on(admin: &Contract, patient: &Id) -> Result<(), Error> {
     operation(async {
         loop {
-            let args = [patient.to_string(), MOVED_AT_ONCE.to_string()];
-            let way: Move = parse(&admin.routed_once().submit("records:MoveOn", args).await?)?;
+            let way = calls::records::move_on(patient, MOVED_AT_ONCE).send(admin).await?;
             if way.is_done() {
                 return Ok(());
             }

@@ -212,27 +212,15 @@ impl Person {
         Ok(&self.elsewhere.get(org.as_str()).ok_or(UNKNOWN_PEER)?.lines)
     }
 
-    async fn evaluate<T: DeserializeOwned>(
-        &self,
-        function: &str,
-        args: impl IntoIterator<Item = String>,
-    ) -> Result<T, Error> {
-        parse(&self.contract.evaluate(function, args).await?)
-    }
-
     /// An evaluation on which data keys hang: peers of two organisations must answer alike, since one lying peer
     /// could name a reader, or a key, of its own.
     ///
     /// Each is asked over a connection of its own: what one peer says that another one answered is its own word.
-    async fn agreed<T: DeserializeOwned>(
-        &self,
-        function: &str,
-        args: &[String],
-    ) -> Result<T, Error> {
+    async fn agreed(&self, function: &str, args: &[String]) -> Result<Bytes, Error> {
         let attempt = |there, prefix| async move {
             self.with_contract(there).agreed_here(&format!("{prefix}{function}"), args).await
         };
-        parse(&Box::pin(self.contract.route(&Target::of(function, args), attempt)).await?)
+        Box::pin(self.contract.route(&Target::of(function, args), attempt)).await
     }
 
     async fn agreed_here(&self, function: &str, args: &[String]) -> Result<Bytes, Error> {
@@ -298,53 +286,24 @@ impl Person {
         }
     }
 
+    /// For a function whose name is known only at run time.
     async fn submit<T: DeserializeOwned>(
         &self,
         function: &str,
-        args: impl IntoIterator<Item = String>,
+        args: &[String],
     ) -> Result<T, Error> {
-        parse(&self.funded(function, args).await?)
+        parse(&self.with_funds(|| self.contract.submit(function, args.to_vec())).await?)
     }
 
-    /// Like [`Self::submit`], with the transaction's id, for those who go on at the vaults.
-    async fn submit_noted<T: DeserializeOwned>(
-        &self,
-        function: &str,
-        args: impl IntoIterator<Item = String>,
-    ) -> Result<(T, String), Error> {
-        let proposal = self.contract.proposal(function).arguments(args);
+    /// Submits a call, and also returns the transaction's id, which the vaults ask for.
+    async fn submit_noted<T>(&self, call: Call<T>) -> Result<(T, String), Error> {
         let connect = |there: &Contract| self.with_contract(there.clone()).connect_to_holders();
-        let transaction = self.contract.endorse_after(proposal, &connect).await?;
-        let result = parse(transaction.result())?;
+        let transaction =
+            self.contract.endorse_after(call.proposal(&self.contract), &connect).await?;
+        let result = call.decode(transaction.result())?;
         let commit = transaction.commit().await?;
         Ok((result, commit.tx_id().to_owned()))
     }
-
-    /// All entries of a list, page after page.
-    async fn list<T: DeserializeOwned>(
-        &self,
-        function: &str,
-        args: &[String],
-    ) -> Result<Vec<T>, Error> {
-        let read = |me: Self| async move { pages(args, |args| me.evaluate(function, args)).await };
-        Box::pin(self.whole_list(Target::of(function, args), read)).await
-    }
-
-    /// The same of a list on which data keys hang, see [`Self::agreed`].
-    async fn agreed_list<T: DeserializeOwned>(
-        &self,
-        function: &str,
-        args: &[String],
-    ) -> Result<Vec<T>, Error> {
-        pages(args, |args| async move { self.agreed(function, &args).await }).await
-    }
-}
-
-async fn pages<T, F: Future<Output = Result<Page<T>, Error>>>(
-    args: &[String],
-    ask: impl Fn(Vec<String>) -> F,
-) -> Result<Vec<T>, Error> {
-    follow_bookmarks(|after| ask([args, &[after, PAGE.to_string()]].concat())).await
 }
 
 /// All entries of a list. `ask` reads the page after a bookmark.

@@ -96,9 +96,9 @@ impl Person {
         record: &Id,
     ) -> Result<Vec<CustodyVersion>, Error> {
         let me = &*self.at(&request.terms.patient).await?;
-        let args = [record.to_string(), request.id.to_string()];
+
         let (CustodyAccess { record, versions, .. }, tx_id) =
-            &me.submit_noted("office:Open", args).await?;
+            &me.submit_noted(calls::office::open(record, &request.id)).await?;
         let release = |keeper| async move {
             me.vault(keeper)?.after(tx_id).release_many(tx_id, me.kid().as_str()).await
         };

@@ -10,7 +10,7 @@ use carecord_health::appointments::words::Specialty;
 use carecord_health::error::STATE;
 use carecord_health::ids::Id;
 
-use super::{Call, Person, calls, json};
+use super::{Call, Person, calls};
 use crate::effect::{aside, persist};
 use crate::{Contract, Error, operation};
 
@@ -87,8 +87,7 @@ impl Person {
             return add.send(&pool.contract).await;
         }
         operation(async {
-            let reserved: Vec<Id> =
-                aside(self.submit("appointments:ReserveSlots", [json(&slots)])).await?;
+            let reserved = aside(self.call(calls::appointments::reserve_slots(slots))).await?;
             let added = pool.call_after_main(add).await;
             if let Err(Error::Gateway { step: "endorse", .. }) = &added {
                 // The first failure is the one to report. A reservation that stays blocks only the shared pool.
@@ -100,7 +99,7 @@ impl Person {
     }
 
     async fn release_slots(&self, ids: &[Id]) -> Result<(), Error> {
-        persist(|| self.done("appointments:ReleaseSlots", [json(&ids)])).await
+        persist(|| self.call(calls::appointments::release_slots(ids))).await
     }
 
     /// Sends a call to a home channel that builds on a transaction which the main channel has just committed.

@@ -92,7 +92,7 @@ impl Person {
         let own = MspId::new(own).ok_or(Error::Answer("the caller's organisation"))?;
         let vault = self.vault(&own)?;
         let mut tended = Tended::default();
-        for Duty { object, challenge } in self.list::<Duty>("storage:ListDuties", &[]).await? {
+        for Duty { object, challenge } in self.all_pages(calls::storage::list_duties).await? {
             tended.objects += 1;
             let replica = object.replicas.iter().find(|replica| replica.provider == *self.id());
             let is_new = replica.is_some_and(|replica| replica.status == ReplicaStatus::Assigned);
@@ -115,8 +115,7 @@ impl Person {
         if shown.size != placed.size || Hash::of(&shown.root) != placed.root {
             return Err(Error::Untrusted("the bytes are not those of the object"));
         }
-        self.contract.submit("storage:Keep", [placed.id.to_string()]).await?;
-        Ok(())
+        self.call(calls::storage::keep(&placed.id)).await
     }
 
     async fn answer(

@@ -5,6 +5,7 @@ use carecord_health::questions::{Answered, NewQuestion, Pool, Question};
 
 use super::{Person, json, random_id};
 use crate::Error;
+use crate::health::calls;
 use crate::questions::{Query, Seat, Tally};
 
 /// Follows the JSON of a question whose asker can read parts with a nonce. Released programs take it for white space.
@@ -27,7 +28,7 @@ impl Person {
         let sealed = seat.seal(&[json(query).as_bytes(), &[READS_NONCES]].concat());
         let new =
             NewQuestion { id, pool: pool.id.clone(), epsilon, cells: query.cells() as u32, sealed };
-        self.submit("questions:Ask", [json(&new)]).await
+        self.call(calls::questions::ask(&new)).await
     }
 
     /// What a question asks.
@@ -58,7 +59,7 @@ impl Person {
             true => seat.part(tally, question.into()),
             false => seat.part_without_nonce(tally, question.into()),
         };
-        self.done("questions:Answer", [question.id.to_string(), numbers.to_string()]).await
+        self.call(calls::questions::answer(&question.id, &numbers)).await
     }
 
     /// For the asker, once all hospitals have answered: each cell's sum, with its noise, or none where an exact one stays locked.

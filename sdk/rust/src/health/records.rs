@@ -1,7 +1,6 @@
 //! Records: seal and store, open and verify.
 
 use carecord_health::consent::Recipient;
-use carecord_health::events::RecordAccess;
 use carecord_health::ids::Id;
 use carecord_health::model::Record;
 use carecord_health::records::Attempt;
@@ -13,6 +12,7 @@ use super::identity::verified_key;
 use super::storing::Draft;
 use super::{Person, Upload};
 use crate::Error;
+use crate::health::calls;
 use crate::seal::{self, Binding, DataKey};
 use crate::wrap::{self, SUITE};
 
@@ -103,17 +103,18 @@ impl Person {
 
     /// [`Person::my_records`] without the delivery of keys.
     pub async fn own_chart(&self) -> Result<Vec<Record>, Error> {
-        self.list("records:ListMine", &[]).await
+        self.all_pages(calls::records::list_mine).await
     }
 
     /// [`Person::records_for_me`] without the delivery of keys.
     pub async fn readable(&self, purpose: Purpose) -> Result<Vec<Record>, Error> {
-        self.list("records:ListForMe", &[purpose.as_str().to_owned()]).await
+        self.all_pages(|after, limit| calls::records::list_for_me(&purpose, after, limit)).await
     }
 
     /// The patients who have records that this list omits, because they wait for screening.
     pub async fn withholding_patients(&self, purpose: Purpose) -> Result<Vec<Id>, Error> {
-        match self.list("records:ListWithholding", &[purpose.as_str().to_owned()]).await {
+        let page = |after: &str, limit| calls::records::list_withholding(&purpose, after, limit);
+        match self.all_pages(page).await {
             Err(error) if error.is_of_older_peer() => Ok(Vec::new()),
             patients => patients,
         }
@@ -132,10 +133,9 @@ impl Person {
         record: &Id,
         purpose: Purpose,
     ) -> Result<(Record, String), Error> {
-        let args = [record.to_string(), purpose.as_str().to_owned()];
-        match self.submit_noted("records:OpenAndGet", args.clone()).await {
+        match self.submit_noted(calls::records::open_and_get(record, &purpose)).await {
             Err(error) if error.is_of_older_peer() => {
-                Box::pin(self.permitted_in_two_calls(args)).await
+                Box::pin(self.permitted_in_two_calls(record, purpose)).await
             }
             attempt => unless_denied(attempt?),
         }
@@ -148,8 +148,8 @@ impl Person {
         purpose: Purpose,
         referral: &str,
     ) -> Result<(Record, String), Error> {
-        let args = [record.as_str(), purpose.as_str(), referral].map(str::to_owned);
-        match self.submit_noted("records:OpenToPass", args).await {
+        let open = calls::records::open_to_pass(record, &purpose, Id::new(referral).as_ref());
+        match self.submit_noted(open).await {
             Err(error) if error.is_of_older_peer() => {
                 Box::pin(self.permitted(record, purpose)).await
             }
@@ -157,13 +157,16 @@ impl Person {
         }
     }
 
-    async fn permitted_in_two_calls(&self, args: [String; 2]) -> Result<(Record, String), Error> {
-        let (access, tx_id) =
-            self.submit_noted::<RecordAccess>("records:Open", args.clone()).await?;
+    async fn permitted_in_two_calls(
+        &self,
+        record: &Id,
+        purpose: Purpose,
+    ) -> Result<(Record, String), Error> {
+        let (access, tx_id) = self.submit_noted(calls::records::open(record, &purpose)).await?;
         if access.decision != Decision::Permit {
             return Err(Error::Denied { tx_id });
         }
-        let record: Record = self.evaluate("records:Get", args).await?;
+        let record = self.call(calls::records::get(record, &purpose)).await?;
         if access.data_key.as_ref() != Some(&record.data_key) {
             return Err(Error::Untrusted("the record changed while it was opened; try again"));
         }

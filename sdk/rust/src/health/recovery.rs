@@ -3,8 +3,10 @@
 use carecord_health::ids::{Id, Kid};
 use carecord_health::keys::EncryptionKey as Registered;
 
-use super::{Person, json};
+use super::Person;
 use crate::effect::persist;
+use crate::health::Call;
+use crate::health::calls;
 use crate::{Error, operation};
 
 /// Most transactions that bring one fact of a home channel to the main channel.
@@ -33,7 +35,7 @@ impl Person {
             if home.is_on_home_channel() {
                 let main = self.on_channel(self.main_channel()).await?;
                 for there in [&*home, &main] {
-                    there.submit_until_done("identity:ConfirmRecovery", &self.id).await?;
+                    there.submit_until_done(calls::identity::confirm_recovery(&self.id)).await?;
                 }
             }
             self.replace_lost_key().await
@@ -42,9 +44,9 @@ impl Person {
     }
 
     /// Calls a function about a person until it returns true.
-    pub(super) async fn submit_until_done(&self, function: &str, person: &Id) -> Result<(), Error> {
+    pub(super) async fn submit_until_done(&self, step: Call<bool>) -> Result<(), Error> {
         for _ in 0..STEPS_MAX {
-            let is_done: bool = persist(|| self.submit(function, [person.to_string()])).await?;
+            let is_done = persist(|| self.call(step.clone())).await?;
             if is_done {
                 return Ok(());
             }
@@ -55,8 +57,8 @@ impl Person {
     async fn replace_lost_key(&self) -> Result<(), Error> {
         let last = self.agreed_subject(self.id()).await?.encryption_key.map(|key| key.registration);
         let (seq, previous) = last.map_or((1, None), |last| (last.seq + 1, Some(last.kid)));
-        let args = [self.id().to_string(), json(&self.statement(seq, previous)?)];
-        self.contract.submit("identity:FinishRecovery", args).await.map(drop)
+        self.call(calls::identity::finish_recovery(self.id(), &self.statement(seq, previous)?))
+            .await
     }
 
     /// In a circle, after [`Person::finish_recovery`] on the main channel: registers the new encryption key here, too. Idempotent.
@@ -68,13 +70,12 @@ impl Person {
             return Ok(());
         };
         let statement = self.statement(lost.registration.seq + 1, Some(lost.registration.kid))?;
-        self.submit("identity:RotateKey", [json(&statement)]).await
+        self.call(calls::identity::rotate_key(&statement)).await
     }
 
     /// What happened to somebody's encryption key since this client saw `pinned`.
     pub async fn key_change(&self, id: &Id, pinned: &Kid) -> Result<KeyChange, Error> {
-        let chain: Vec<Registered> =
-            self.at(&self.id).await?.agreed("identity:Keys", &[id.to_string()]).await?;
+        let chain = self.at(&self.id).await?.agreed_call(calls::identity::keys(id)).await?;
         Ok(change(&chain, pinned))
     }
 }

@@ -5,8 +5,9 @@ use carecord_health::consent::{NewReferral, Referral, ReferralStatus};
 use carecord_health::error::TAKEN;
 use carecord_health::model::Record;
 
-use super::{Person, json};
+use super::Person;
 use crate::effect::persist;
+use crate::health::calls;
 use crate::{Error, operation};
 
 impl Person {
@@ -16,7 +17,7 @@ impl Person {
     /// the idempotency key.
     pub async fn refer(&self, new: &NewReferral) -> Result<Referral, Error> {
         operation(async {
-            let referral = match self.submit::<Referral>("consent:Refer", [json(new)]).await {
+            let referral = match self.call(calls::consent::refer(new)).await {
                 Err(error) if error.is_refused(TAKEN.id) => {
                     let is_same = |it: &Referral| {
                         let ends = (&it.from, &it.to, it.grant.parent.as_ref(), it.grant.until);

@@ -11,7 +11,8 @@ use carecord_health::error::{ABSENT, TAKEN};
 use carecord_health::ids::Id;
 use carecord_health::vocabulary::{Effect, Purpose, Verb};
 
-use super::{EncryptionKey, Person, json};
+use super::{EncryptionKey, Person};
+use crate::health::calls;
 use crate::{Error, operation};
 
 const IDS: &str = "carecord-consent-ids-v1";
@@ -51,15 +52,14 @@ impl Person {
     async fn try_permit_once(&self, new: &NewGrant) -> Result<Grant, Error> {
         let id = match self.repeat_of(new, self.id(), self.my_grants().await?)? {
             Repeat::Given(grant) => return Ok(*grant),
-            Repeat::Longer(longer, id) => match self.submit("consent:Amend", [json(&longer)]).await
-            {
+            Repeat::Longer(longer, id) => match self.call(calls::consent::amend(&longer)).await {
                 // The grant has ended meanwhile, or would last longer than a grant may.
                 Err(error) if error.refused().is_some() => id,
                 extended => return extended,
             },
             Repeat::New(id) => id,
         };
-        self.submit("consent:Grant", [json(&NewGrant { id, ..new.clone() })]).await
+        self.call(calls::consent::grant(&NewGrant { id, ..new.clone() })).await
     }
 
     /// `new` as the guardian of `ward` gives it with [`Person::grant_for`]: with the id and the end of the grant that this guardian
@@ -117,7 +117,7 @@ impl Person {
 
     /// A referral from or to the caller.
     pub(super) async fn referral(&self, id: &Id) -> Result<Option<Referral>, Error> {
-        match self.evaluate("consent:GetReferral", [id.to_string()]).await {
+        match self.call(calls::consent::get_referral(id)).await {
             Err(error) if error.is_refused(ABSENT.id) || error.is_of_older_peer() => Ok(None),
             // A home channel that patients have left answers so for every id that it lacks.
             Err(error) if error.is_wrong_channel() => Ok(None),

@@ -39,7 +39,7 @@ impl Sampler {
             let is_planted = self.has_later_word && is_open(words);
             return if is_planted { json!(LATER_WORD) } else { words[0].clone() };
         }
-        match schema["type"].as_str().or(schema["type"][0].as_str()) {
+        match schema["type"].as_str().or_else(|| schema["type"][0].as_str()) {
             Some("object") => self.object(schema),
             Some("array") => json!([self.sample(&schema["items"])]),
             Some("string") => json!(text(schema["pattern"].as_str())),

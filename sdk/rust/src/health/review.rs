@@ -31,7 +31,7 @@ impl Person {
             }
             // Times are whole seconds. On a tie, only the contract knows that a repeated verdict is older than the designation.
             let may_be_older = reviewed.is_err() && verdict.is_some_and(|it| it.at == role.named);
-            match main.submit_until_done("identity:ApplyReview", &emergency.by).await {
+            match main.submit_until_done(calls::identity::apply_review(&emergency.by)).await {
                 Err(error) if may_be_older && error.is_refused(ABSENT.id) => reviewed,
                 applied => applied.map(|()| emergency),
             }
@@ -41,6 +41,6 @@ impl Person {
 
     /// When a practitioner used break-glass access in the last seven days, in seconds since 1970. For auditors.
     pub async fn emergency_uses(&self, practitioner: &Id) -> Result<Vec<i64>, Error> {
-        self.evaluate("consent:EmergencyUses", [practitioner.to_string()]).await
+        self.call(calls::consent::emergency_uses(practitioner)).await
     }
 }

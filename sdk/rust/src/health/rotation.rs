@@ -8,9 +8,10 @@ use carecord_health::model::RecordStatus;
 use carecord_health::vocabulary::{Purpose, Role};
 
 use super::records::Access;
-use super::{Person, id_secret, json};
+use super::{Person, id_secret};
 use crate::Error;
 use crate::effect::persist;
+use crate::health::calls;
 use crate::wrap::{EncryptionKey, SUITE};
 
 /// Another device has changed the key.
@@ -41,7 +42,7 @@ impl Person {
             return Err(OTHER_KEY);
         }
         let statement = next.statement(current.seq + 1, Some(current.kid))?;
-        self.submit::<()>("identity:RotateKey", [json(&statement)]).await?;
+        self.call(calls::identity::rotate_key(&statement)).await?;
         Ok(next)
     }
 

@@ -15,9 +15,10 @@ use super::chart::{SealTo, kept_by};
 use super::keepers::Under;
 use super::protection::Stored;
 use super::records::Access;
-use super::{Person, json, random_id};
+use super::{Person, random_id};
 use crate::Error;
 use crate::effect::persist;
+use crate::health::calls;
 use crate::seal::DataKey;
 
 /// Records whose keys are handed on at the same time.
@@ -89,8 +90,8 @@ impl Person {
         let me = &*self.at(&self.id).await?;
         me.connect_to_holders();
         let preview =
-            me.evaluate("consent:Grant", [json(&NewGrant { id: random_id()?, ..new.clone() })]);
-        let first_page = me.evaluate("records:ListMine", [String::new(), OPENED_MAX.to_string()]);
+            me.preview(calls::consent::grant(&NewGrant { id: random_id()?, ..new.clone() }));
+        let first_page = me.call(calls::records::list_mine("", OPENED_MAX as u32));
         let (grant, to, Page { items: mut records, .. }) =
             futures::try_join!(preview, me.subject(subject), first_page)?;
         records.retain(covered_by(&grant, &to, &[]));
@@ -200,7 +201,7 @@ impl Person {
     async fn hand_on_newest(&self, opened: &Access, to: &PublicSubject) -> Result<(), Error> {
         let own = Purpose::PatientRequest;
         let Record { id, version, .. } = &opened.record;
-        let newest = self.evaluate("records:Get", [id.to_string(), own.as_str().to_owned()]);
+        let newest = self.call(calls::records::get(id, &own));
         let (newest, handed_on) = futures::join!(newest, self.hand_on(opened, to, ""));
         let newest: Record = newest?;
         if newest.version == *version {

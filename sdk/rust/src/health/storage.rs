@@ -11,8 +11,9 @@ use carecord_health::storage::{
 };
 use carecord_health::token::Amount;
 
-use super::{Person, json, parse, random_id};
+use super::{Person, random_id};
 use crate::Error;
+use crate::health::calls;
 
 /// The Merkle root over the blocks of a ciphertext, as `storage:Place` takes it.
 pub fn object_root(ciphertext: &[u8]) -> Hash {
@@ -44,7 +45,7 @@ impl Person {
         deposit: Amount,
     ) -> Result<Quota, Error> {
         let new = NewQuota { id: random_id()?, bytes, epochs, deposit };
-        self.submit("storage:BuyQuota", [json(&new)]).await
+        self.call(calls::storage::buy_quota(&new)).await
     }
 
     /// A record's ciphertext as its vault holds it: what a provider keeps and cannot read.
@@ -58,8 +59,7 @@ impl Person {
         if placed.size != ciphertext.len() as u64 || placed.root != object_root(ciphertext) {
             return Err(Error::Untrusted("the bytes are not those of the object"));
         }
-        self.contract.submit("storage:Keep", [placed.id.to_string()]).await?;
-        Ok(())
+        self.call(calls::storage::keep(&placed.id)).await
     }
 
     /// Opens a challenge of a provider's copy.
@@ -71,7 +71,7 @@ impl Person {
             provider: provider.clone(),
             commitment: seed::commitment(&opened.id, &opened.nonce),
         };
-        self.contract.submit("storage:Challenge", [json(&new)]).await?;
+        self.call(calls::storage::challenge(&new)).await?;
         Ok(opened)
     }
 
@@ -83,14 +83,12 @@ impl Person {
 
     /// Draws for somebody else's challenge, as a third organisation.
     pub async fn draw(&self, challenge: &Id) -> Result<Challenge, Error> {
-        let args = [challenge.to_string(), random_id()?.to_string()];
-        self.submit("storage:Draw", args).await
+        self.call(calls::storage::draw(challenge, &random_id()?)).await
     }
 
     /// Shows what the challenger committed to, which decides the block.
     pub async fn reveal(&self, opened: &OpenedChallenge) -> Result<Challenge, Error> {
-        let args = [opened.id.to_string(), opened.nonce.to_string()];
-        self.submit("storage:Reveal", args).await
+        self.call(calls::storage::reveal(&opened.id, &opened.nonce)).await
     }
 
     /// The calling provider answers a challenge out of the ciphertext that it keeps.
@@ -116,16 +114,12 @@ impl Person {
     ) -> Result<Challenge, Error> {
         let path = path.iter().map(Hash::of).collect();
         let proof = BlockProof { challenge: challenge.opened.id.clone(), path };
-        let proposal = self
-            .contract
-            .proposal("storage:Respond")
-            .arguments([json(&proof)])
-            .transient(BLOCK, block)
-            .build()?;
+        let respond = calls::storage::respond(&proof).transient(BLOCK, block);
+        let proposal = respond.proposal(&self.contract).build()?;
         let transaction = proposal.endorse().await?;
         let result = transaction.result().clone();
         transaction.commit().await?;
-        parse(&result)
+        respond.decode(&result)
     }
 }
 

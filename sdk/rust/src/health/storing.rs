@@ -13,13 +13,13 @@ use carecord_health::records::{NewRecord, NewVersion};
 use carecord_health::vocabulary::Purpose;
 use carecord_proto::hash::sha256;
 use futures::FutureExt;
-use serde::de::IgnoredAny;
 
 use super::committing::{Audience, Written};
 use super::contents::{Source, commitment};
 use super::{Person, Upload, json, random_id};
 use crate::card::Card;
 use crate::effect::persist;
+use crate::health::calls;
 use crate::seal::{self, Binding, DataKey};
 use crate::{Error, Transaction, operation};
 
@@ -121,14 +121,15 @@ impl Person {
     ) -> Result<Written, Error> {
         let Draft { upload, patient, tags, card } = draft;
         self.check_message(patient, card).await?;
-        let args = [patient.to_string(), json(&tags), upload.id.to_string()];
+
         // Nothing is uploaded for an author whom their own gateway refuses.
-        self.evaluate::<IgnoredAny>("consent:Recipients", args[..2].to_vec()).await?;
+        self.call(calls::consent::recipients(patient, tags)).await?;
         let me = &*self.at(patient).await?;
         me.connect_to_holders();
         let (readers, custodians, transaction) = futures::join!(
             me.recipients(patient, tags).boxed(),
-            me.expected_custodians("consent:CustodiansFor", &args).boxed(),
+            me.expected_custodians(calls::consent::custodians_for(patient, tags, &upload.id))
+                .boxed(),
             Box::pin(me.endorse_first(draft, data_key, content)),
         );
         let audience = Audience { readers: readers?, custodians: custodians? };
@@ -154,7 +155,7 @@ impl Person {
             commitment,
             tags: (!tags.is_empty()).then(|| tags.to_vec()),
         };
-        self.endorse_version("records:Add", json(&new)).await
+        self.endorse_version(calls::records::add(&new)).await
     }
 
     /// Stores the next version of a record, sealed under a key of its own; only a records office can still open the earlier one.
@@ -192,7 +193,7 @@ impl Person {
             true => {
                 self.at(&record.owner)
                     .await?
-                    .agreed("consent:RecipientsOf", &[record.id.to_string()])
+                    .agreed_call(calls::consent::recipients_of(&record.id))
                     .await?
             }
             false => self.recipients(&record.owner, &record.tags).await?,
@@ -228,10 +229,10 @@ impl Person {
             data_key: random_id()?,
             commitment,
         };
-        let id = [record.id.to_string()];
+
         let (transaction, custodians) = futures::join!(
-            me.endorse_version("records:AddVersion", json(&new)).boxed(),
-            me.expected_custodians("consent:Custodians", &id).boxed(),
+            me.endorse_version(calls::records::add_version(&new)).boxed(),
+            me.expected_custodians(calls::consent::custodians(&record.id)).boxed(),
         );
         let (transaction, audience) = (transaction?, Audience { readers, custodians: custodians? });
         let written = Box::pin(me.commit_version(transaction, &key, audience, card)).await?;
@@ -273,8 +274,8 @@ impl Person {
     async fn authored(&self, id: &Id) -> Result<Option<Record>, Error> {
         let agreed = async {
             // One peer's word is enough for the usual answer. If it is wrong, the ledger refuses the id as taken.
-            self.evaluate::<IgnoredAny>("records:Authored", [id.to_string()]).await?;
-            self.agreed("records:Authored", &[id.to_string()]).await
+            self.call(calls::records::authored(id)).await?;
+            self.agreed_call(calls::records::authored(id)).await
         };
         match agreed.await {
             Err(error) if error.is_refused(ABSENT.id) || error.is_of_older_peer() => Ok(None),

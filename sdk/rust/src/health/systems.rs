@@ -2,13 +2,13 @@
 
 use carecord_health::ids::Id;
 use carecord_health::model::{Record, Version};
-use carecord_health::page::Page;
 use carecord_health::vocabulary::Purpose;
 
 use super::contents::Source;
 use super::storing::Draft;
-use super::{PAGE, Person, Upload, json, random_id};
+use super::{PAGE, Person, Upload, random_id};
 use crate::card::Card;
+use crate::health::calls;
 use crate::{Error, operation};
 
 impl Person {
@@ -16,10 +16,7 @@ impl Person {
     pub async fn written(&self, patient: &Id, records: &[Id]) -> Result<Vec<Record>, Error> {
         let mut all = Vec::new();
         for some in records.chunks(PAGE) {
-            all.extend(
-                self.evaluate::<Vec<_>>("records:Written", [patient.to_string(), json(&some)])
-                    .await?,
-            );
+            all.extend(self.call(calls::records::written(patient, some)).await?);
         }
         Ok(all)
     }
@@ -67,8 +64,8 @@ impl Person {
         }
         let (mut all, mut after) = (Vec::new(), format!("{patient}~{:032}", 0));
         while after.starts_with(patient.as_str()) {
-            let args = [purpose.as_str().to_owned(), after, PAGE.to_string()];
-            let page: Page<Record> = self.evaluate("records:ListForMe", args).await?;
+            let page =
+                self.call(calls::records::list_for_me(&purpose, &after, PAGE as u32)).await?;
             all.extend(page.items.into_iter().filter(|record| record.owner == *patient));
             after = page.next;
         }
@@ -97,7 +94,7 @@ impl Person {
     }
 
     async fn history_of(&self, record: &Record, purpose: Purpose) -> Result<Vec<Version>, Error> {
-        self.evaluate("records:History", [record.id.to_string(), purpose.as_str().to_owned()]).await
+        self.call(calls::records::history(&record.id, &purpose)).await
     }
 
     /// Puts one more access to a record on the ledger, and fetches nothing; [`Error::Denied`] if it is not permitted now.

@@ -10,8 +10,9 @@ use carecord_health::telemetry::{
 };
 use data_encoding::BASE64;
 
-use super::{Person, json, random_id};
+use super::{Person, random_id};
 use crate::Error;
+use crate::health::calls;
 
 /// A sample of a device, with the salt that hides it in its leaf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -68,7 +69,7 @@ impl Person {
     /// Asks a device of the patient's home to measure the patient, until a time (seconds since 1970).
     pub async fn link_device(&self, device: &Id, until: i64) -> Result<Link, Error> {
         let new = NewLink { id: random_id()?, device: device.clone(), until };
-        self.submit("telemetry:LinkDevice", [json(&new)]).await
+        self.call(calls::telemetry::link_device(&new)).await
     }
 
     /// Signs and anchors samples that follow on the end of a chain; `to` is the time after the last one, milliseconds since 1970, `cid` where
@@ -100,7 +101,7 @@ impl Person {
         };
         let statement = statement::batch(&channel, &batch);
         batch.signature = BASE64.encode(&self.gateway().sign(&statement)?);
-        self.contract.submit("telemetry:Anchor", [json(&batch)]).await?;
+        self.call(calls::telemetry::anchor(&batch)).await?;
         let gaps = tip.gaps + u64::from(gap.is_some());
         Ok(Tip { seq: batch.seq, hash: statement::batch_hash(&channel, &batch), to, gaps })
     }
@@ -109,7 +110,7 @@ impl Person {
     pub async fn raise_alert(&self, rule: &Id, proof: SampleProof) -> Result<Alert, Error> {
         let SampleProof { seq, index, leaf, path, .. } = proof;
         let new = NewAlert { id: random_id()?, rule: rule.clone(), seq, index, leaf, path };
-        self.submit("telemetry:RaiseAlert", [json(&new)]).await
+        self.call(calls::telemetry::raise_alert(&new)).await
     }
 }
 

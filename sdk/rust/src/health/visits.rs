@@ -2,12 +2,12 @@
 
 use carecord_health::appointments::model::{Deposit, Match};
 use carecord_health::appointments::words::MatchStatus;
-use carecord_health::channels::{Channel, ChannelId, Mode, NewChannel, Status};
+use carecord_health::channels::{Channel, ChannelId, Mode, Status};
 use carecord_health::error::FUNDS;
 use carecord_health::ids::Id;
 use carecord_health::token::Amount;
 
-use super::{Call, Person, calls, json, parse};
+use super::{Call, Person, calls};
 use crate::effect::persist;
 use crate::{Error, operation};
 
@@ -41,15 +41,12 @@ impl Person {
         operation(async {
             let pool = self.at_object(MATCH, id.as_str()).await?;
             let confirm = calls::appointments::confirm(id, deposit);
-            let terms: Option<NewChannel> = match pool.is_on_home_channel() {
-                true => {
-                    pool.evaluate("appointments:DepositTerms", [id.to_string(), json(deposit)])
-                        .await?
-                }
+            let terms = match pool.is_on_home_channel() {
+                true => pool.call(calls::appointments::deposit_terms(id, deposit)).await?,
                 false => None,
             };
             let Some(terms) = terms else { return pool.call(confirm).await };
-            persist(|| self.done("appointments:OpenDeposit", [json(&terms)])).await?;
+            persist(|| self.call(calls::appointments::open_deposit(&terms))).await?;
             pool.call_after_main(confirm).await
         })
         .await
@@ -90,7 +87,7 @@ impl Person {
 
     /// Returns the deposit of a payment channel that is still proposed. Either side may.
     pub async fn refund_deposit(&self, channel: &ChannelId) -> Result<Channel, Error> {
-        parse(&self.contract.submit("appointments:RefundDeposit", [channel.to_string()]).await?)
+        self.call(calls::appointments::refund_deposit(channel)).await
     }
 
     /// Ends a visit, and refunds it if it was booked directly. The main channel does both in one transaction.

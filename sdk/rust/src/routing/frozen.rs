@@ -5,6 +5,7 @@ use std::time::Duration;
 use carecord_health::{NAME, home};
 
 use crate::effect::{aside, persist};
+use crate::health::calls;
 use crate::{Error, Network, Proposal, Transaction};
 
 pub(crate) const FROZEN: &str = "CR-CC-012";
@@ -26,7 +27,6 @@ pub(crate) async fn endorse(proposal: Proposal, home: Network) -> Result<Transac
 
 async fn interrupt(home: &Network) -> Result<(), Error> {
     let main = home.gateway().network(home::parent(home.name()).unwrap_or_else(|| home.name()));
-    let proposal =
-        main.contract(NAME).proposal("moves:Interrupt").arguments([home.name().to_owned()]);
+    let proposal = calls::moves::interrupt(home.name()).proposal(&main.contract(NAME));
     proposal.build()?.endorse_once().await?.commit().await.map(drop)
 }

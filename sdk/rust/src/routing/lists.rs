@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use carecord_health::homes::{Home, List, MAIN_ONLY};
-use carecord_health::identity::PublicSubject;
 use carecord_health::page::Page;
 use futures::future::join_all;
 use serde_json::Value;
@@ -13,6 +12,7 @@ use super::lookup::evaluate;
 use super::partial::incomplete;
 use super::settled::{caught_up, settled};
 use super::{MissingHome, Partial, Router};
+use crate::health::calls;
 use crate::health::{json, parse};
 use crate::{Contract, Error, ProposalBuilder};
 
@@ -32,8 +32,7 @@ impl Router {
             }
         }
         if let Some(caller) = self.caller.as_ref().filter(|_| list.is_some_and(|it| it.is_own)) {
-            let me: PublicSubject =
-                evaluate(&self.main, "identity:Get", vec![caller.to_string()]).await?;
+            let me = evaluate(&self.main, calls::identity::get(caller)).await?;
             homes.retain(|it| it.hospital == me.msp);
         }
         Ok(std::iter::once(None).chain(homes.into_iter().map(Some)).collect())
@@ -80,14 +79,14 @@ impl Router {
     ) -> Result<T, Error> {
         if let Some(home) = home {
             let there = self.network_of(home);
-            let at_home = || evaluate(&there, "moves:LastEnded", Vec::new());
+            let at_home = || evaluate(&there, calls::moves::last_ended());
             Box::pin(caught_up(last, || self.last_move(), at_home)).await?;
         }
         part.await
     }
 
     async fn last_move(&self) -> Result<String, Error> {
-        evaluate(&self.main, "moves:LastEnded", Vec::new()).await
+        evaluate(&self.main, calls::moves::last_ended()).await
     }
 
     /// The next page that has entries. `at` is the position of the bookmark.

@@ -9,11 +9,12 @@ use carecord_health::ids::{Id, MspId};
 use carecord_health::page::Page;
 use futures::future::BoxFuture;
 use serde::Deserialize;
-use serde::de::DeserializeOwned;
 
 use super::Router;
 use super::cache::Cache;
 use super::search::Search;
+use crate::health::Call;
+use crate::health::calls;
 use crate::health::parse;
 use crate::{Contract, Error, Network};
 
@@ -62,7 +63,7 @@ impl Router {
 
     /// The open home channels, in the order of their names.
     pub(crate) async fn current_homes(&self) -> Result<Arc<[Home]>, Error> {
-        let homes: Vec<Home> = match evaluate(&self.main, "homes:List", Vec::new()).await {
+        let homes: Vec<Home> = match evaluate(&self.main, calls::homes::list()).await {
             Err(error) if error.is_of_older_peer() => Vec::new(),
             homes => homes?,
         };
@@ -159,8 +160,7 @@ impl Router {
     }
 
     pub(crate) async fn current_channel_of(&self, patient: &Id) -> Result<String, Error> {
-        let channel: String =
-            evaluate(&self.main, "homes:ChannelOf", vec![patient.to_string()]).await?;
+        let channel = evaluate(&self.main, calls::homes::channel_of(patient)).await?;
         self.cache().set_place(PATIENT, patient.as_str(), &channel, Instant::now());
         Ok(channel)
     }
@@ -195,18 +195,13 @@ pub(crate) async fn has(
     id: &str,
 ) -> Result<bool, Error> {
     let Probe { prefix, digest, expected } = Probe::new(network.name(), id);
-    let proposal =
-        network.contract(NAME).proposal("homes:Find").arguments([kind.to_owned(), prefix, digest]);
+    let proposal = calls::homes::find(kind, &prefix, &digest).proposal(&network.contract(NAME));
     let proposal = proposal.organisations(org.map(MspId::as_str)).build()?;
     Ok(parse::<Option<String>>(&Box::pin(proposal.evaluate()).await?)? == Some(expected))
 }
 
 /// Evaluates a function on exactly this channel.
-pub(super) async fn evaluate<T: DeserializeOwned>(
-    network: &Network,
-    function: &str,
-    args: Vec<String>,
-) -> Result<T, Error> {
-    let proposal = network.contract(NAME).proposal(function).arguments(args).build()?;
-    parse(&Box::pin(proposal.evaluate()).await?)
+pub(super) async fn evaluate<T>(network: &Network, call: Call<T>) -> Result<T, Error> {
+    let proposal = call.proposal(&network.contract(NAME)).build()?;
+    call.decode(&Box::pin(proposal.evaluate()).await?)
 }

@@ -15,6 +15,7 @@ use tokio::time::{sleep, timeout};
 use super::lookup::{RECORD, evaluate, has};
 use super::partial::incomplete;
 use super::{MissingHome, Router};
+use crate::health::calls;
 use crate::{Error, Network};
 
 /// How long the other channels may take once one has the record. Their outage must not stop its patient's care.
@@ -95,7 +96,7 @@ impl Search<'_> {
 
     async fn is_for_patient(&self) -> Result<bool, Error> {
         let Some(caller) = &self.router.caller else { return Ok(false) };
-        let me = evaluate(&self.router.main, "identity:Get", vec![caller.to_string()]).await;
+        let me = evaluate(&self.router.main, calls::identity::get(caller)).await;
         match me {
             Err(error) if error.refused().is_some() => Ok(false),
             me => me.map(|it: PublicSubject| it.role == Role::Patient),

@@ -82,11 +82,7 @@ impl Vault {
         let header = header!(
             self,
             "Chart",
-            ChartHeader {
-                recipient_kid: kid.to_owned(),
-                step: Some(step),
-                written_for: written_for
-            }
+            ChartHeader { recipient_kid: kid.to_owned(), step: Some(step), written_for }
         );
         let answer = self.ask(self.sign(&header)?, |mut at, it| async move { at.chart(it).await });
         Ok(answer.await.map_err(failed)?.into_inner())

@@ -20,7 +20,6 @@ use crate::{Check, Context, Finding};
 const EXCHANGES: usize = 20;
 const RESTARTS: usize = 50;
 const PATIENCE: Duration = Duration::from_secs(60);
-const POLL: Duration = Duration::from_millis(10);
 /// Two election timeouts of the bench network: twice ten ticks of 100 ms.
 const TWO_ELECTIONS: Duration = Duration::from_secs(2);
 const DAYS: u32 = 10;
@@ -181,12 +180,7 @@ fn alone() -> String {
 }
 
 async fn until(node: &NodeEntry, holds: impl Fn(&NodeEntry) -> bool) -> Outcome<()> {
-    let deadline = Instant::now() + PATIENCE;
-    while !holds(node) {
-        if Instant::now() >= deadline {
-            return Err(Failure::new(Code::NodeSlow, "it does not lead").at(&node.name));
-        }
-        tokio::time::sleep(POLL).await;
-    }
+    let slow = || Failure::new(Code::NodeSlow, "it does not lead").at(&node.name);
+    carecord_wait::until(PATIENCE, || async { carecord_wait::holds(holds(node), slow) }).await?;
     Ok(())
 }

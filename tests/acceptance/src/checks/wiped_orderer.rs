@@ -4,12 +4,13 @@
 mod shared;
 
 use std::collections::BTreeMap;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 use carecord::participation;
 use carecord::state::NodeEntry;
+use carecord_wait::{NotYet, holds, until};
 
 use crate::chains::judge;
 use crate::load::Load;
@@ -27,7 +28,6 @@ const PATIENCE: Duration = Duration::from_secs(120);
 const UNDER_WAY: Duration = Duration::from_secs(3);
 /// Some elections long: a vote that should not be there would have elected a leader.
 const QUIET: Duration = Duration::from_secs(8);
-const POLL: Duration = Duration::from_millis(50);
 /// What the log of an orderer says that lost its data.
 const MUST_NOT_VOTE: &str = "must not vote";
 const NEW: &str = "orderer4";
@@ -233,24 +233,18 @@ impl Run {
 
     /// Waits until the node was told that it may not vote and follows; it may not have led meanwhile.
     async fn refused(&mut self, node: &NodeEntry, said: usize) -> Outcome<()> {
-        let deadline = Instant::now() + PATIENCE;
-        loop {
+        until(PATIENCE, || async {
             let log = std::fs::read(&node.log_file).unwrap_or_default();
             let told = String::from_utf8_lossy(&log[said.min(log.len())..]).contains(MUST_NOT_VOTE);
             // It has just been started, and may not answer yet.
-            let standing = participation::standing(self.trial.session(), node, CHANNEL).ok();
-            let follows = standing
-                .as_ref()
-                .is_some_and(|it| it.relation == "follower" && it.status == "active");
-            if told && follows {
-                break;
-            }
-            if Instant::now() >= deadline {
+            let standing =
+                participation::standing(self.trial.session(), node, CHANNEL).map_err(NotYet)?;
+            holds(told && standing.relation == "follower" && standing.status == "active", || {
                 let cause = format!("it was not told that it may not vote: {standing:?}");
-                return Err(Failure::new(Code::Short, cause).at(&node.name));
-            }
-            tokio::time::sleep(POLL).await;
-        }
+                Failure::new(Code::Short, cause).at(&node.name)
+            })
+        })
+        .await?;
         if self.trial.leader().await? == node.name {
             self.wrong.push(format!("{} leads without the data that it voted with", node.name));
         }

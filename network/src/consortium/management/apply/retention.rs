@@ -15,6 +15,7 @@ use crate::consortium::management::observed::Observed;
 use crate::consortium::management::progress::Progress;
 use crate::consortium::management::waiting;
 use crate::error::Outcome;
+use crate::error::Symptom;
 
 const DAY_SECONDS: i64 = 86_400;
 
@@ -70,7 +71,7 @@ impl Run<'_> {
 fn carried(motion: Outcome<Motion>) -> Outcome<()> {
     match motion {
         Ok(motion) if motion.done => Ok(()),
-        Err(failure) if failure.cause().contains("ENDORSEMENT_POLICY_FAILURE") => {
+        Err(failure) if failure.shows(Symptom::PolicyUnmet) => {
             Err(waiting("another member is signing it"))
         }
         Err(failure) if !failure.is(STATE) => Err(failure),

@@ -5,12 +5,12 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use carecord_health::consent::{Grantee, NewGrant};
 use carecord_health::error::ABSENT;
-use carecord_health::events::RecordAccess;
 use carecord_health::ids::ContentId;
 use carecord_health::telemetry::words::GapReason;
 use carecord_health::telemetry::{BATCH_MS_MAX, SEAM_MS};
 use carecord_health::vocabulary::{Decision, Purpose, Verb};
 use carecord_sdk::Error;
+use carecord_sdk::health::calls;
 use carecord_sdk::health::{Person, Samples, random_id};
 
 use super::town::{Patient, Town};
@@ -83,10 +83,8 @@ impl Town {
     async fn open(&self, patient: &Patient, refused: bool) -> Result<End, Error> {
         let reader = if refused { &self.stranger } else { &self.doctors[patient.doctor] };
         let reader = self.at(reader, patient).await?;
-        let args = [patient.record.to_string(), Purpose::Treatment.as_str().to_owned()];
-        let answer = reader.contract().submit("records:Open", args).await?;
-        let access: RecordAccess = carecord_health::parse_result(&answer)
-            .map_err(|_| Error::Answer("a result of the health chaincode"))?;
+        let access =
+            reader.call(calls::records::open(&patient.record, &Purpose::Treatment)).await?;
         match (access.decision, refused) {
             (Decision::Permit, false) => Ok(End::Done),
             (Decision::Deny, true) => Ok(End::Denied),
@@ -112,9 +110,7 @@ impl Town {
             until: until(),
             delegate: None,
         };
-        let grant = serde_json::to_string(&grant).expect("our own types are always JSON");
-        let done = patient.person.contract().submit("consent:Grant", [grant]).await;
-        ended(done, refused)
+        ended(patient.person.call(calls::consent::grant(&grant)).await, refused)
     }
 
     /// The patient's device anchors what it measured since the last time; another one cannot.

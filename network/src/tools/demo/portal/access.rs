@@ -3,11 +3,12 @@
 use carecord_health::consent::{Grantee, NewGrant};
 use carecord_health::vocabulary::{Purpose, Verb};
 use carecord_sdk::health::Batch;
+use carecord_sdk::health::calls;
 use futures::future::try_join_all;
 use serde_json::json;
 
 use super::data::Patient;
-use super::seeder::{Seeder, fixed_id, ledger};
+use super::seeder::{Seeder, fixed_id, ledger, typed};
 use crate::error::Outcome;
 
 const GRANT_DAYS: i64 = 365;
@@ -22,9 +23,9 @@ async fn grants_of(
     Patient { user, numbers, readers, .. }: &Patient,
 ) -> Outcome<()> {
     for hospital in numbers.keys() {
-        let args =
-            [json!(fixed_id(&format!("{user} to {hospital}"))), json!(seeder.msp_of(hospital)?)];
-        seeder.submit(user, "records:GrantWrite", &args).await?;
+        let id = fixed_id(&format!("{user} to {hospital}"));
+        let org = typed(json!(seeder.msp_of(hospital)?))?;
+        seeder.submit(user, &calls::records::grant_write(&id, &org)).await?;
     }
     let patient = seeder.person(user)?;
     for reader in readers {
@@ -50,9 +51,9 @@ pub(super) async fn authorise_emergencies(seeder: &Seeder) -> Outcome<()> {
     for (doctor, own, other) in
         [("doctor-a", "registrar-a", "registrar-b"), ("doctor-b", "registrar-b", "registrar-a")]
     {
-        let args = [json!(seeder.id_of(doctor)?)];
-        seeder.submit(own, "identity:NameEmergency", &args).await?;
-        seeder.submit(other, "identity:ApproveEmergency", &args).await?;
+        let doctor = seeder.id_of(doctor)?;
+        seeder.submit(own, &calls::identity::name_emergency(&doctor)).await?;
+        seeder.submit(other, &calls::identity::approve_emergency(&doctor)).await?;
     }
     Ok(())
 }
@@ -81,7 +82,7 @@ pub(super) async fn request(seeder: &Seeder) -> Outcome<()> {
         "id": fixed_id("access request"), "patient": seeder.id_of("alice")?,
         "verbs": ["read"], "purposes": ["TREAT"], "until": seeder.calendar.in_days(90),
     });
-    seeder.submit("doctor-c", "consent:Request", &[request]).await
+    seeder.submit("doctor-c", &calls::consent::request(&typed(request)?)).await
 }
 
 /// Alice lets the auditor read her access log.
@@ -90,5 +91,5 @@ pub(super) async fn allow_audit(seeder: &Seeder) -> Outcome<()> {
         "id": fixed_id("audit"), "auditor": seeder.id_of("auditor")?, "purpose": "HOPERAT",
         "since": seeder.calendar.in_days(-1), "until": seeder.calendar.in_days(90),
     });
-    seeder.submit("alice", "audit:Mandate", &[mandate]).await
+    seeder.submit("alice", &calls::audit::mandate(&typed(mandate)?)).await
 }

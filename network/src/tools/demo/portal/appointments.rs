@@ -5,10 +5,11 @@ use std::path::Path;
 use carecord_health::appointments::SlotOffer;
 use carecord_health::appointments::model::NewSlot;
 use carecord_health::ids::Id;
+use carecord_sdk::health::calls;
 use serde_json::json;
 
 use super::calendar::DAY_S;
-use super::seeder::{Draft, Seeder, card, fixed_id, ledger, unless_refused};
+use super::seeder::{Draft, Seeder, card, fixed_id, ledger, typed, unless_refused};
 use crate::clock::now_unix_s;
 use crate::error::Outcome;
 use crate::state::replace_file;
@@ -82,15 +83,10 @@ pub(super) async fn schedule(seeder: &Seeder, portal: &Path) -> Outcome<()> {
 
 async fn open(seeder: &Seeder, clinic: &Clinic, portal: &Path) -> Outcome<()> {
     let doctor = seeder.id_of(clinic.doctor)?;
-    seeder
-        .submit(
-            clinic.registrar,
-            "appointments:Qualify",
-            &[json!(doctor), json!([clinic.specialty])],
-        )
-        .await?;
+    let qualify = calls::appointments::qualify(&doctor, &[typed(json!(clinic.specialty))?]);
+    seeder.submit(clinic.registrar, &qualify).await?;
     let profile = json!({"rate": 100, "dailyCap": 480, "inNetwork": [], "languages": ["en", "de"]});
-    seeder.submit(clinic.doctor, "appointments:SetProfile", &[profile]).await?;
+    seeder.submit(clinic.doctor, &calls::appointments::set_profile(&typed(profile)?)).await?;
     let file = portal.join("locations").join(format!("{doctor}.json"));
     let location =
         json!({fixed_id(clinic.location).as_str(): {"mode": clinic.mode, "text": clinic.location}});
@@ -111,10 +107,9 @@ async fn offer_week(seeder: &Seeder, clinic: &Clinic, monday: i64) -> Outcome<()
     }
     let offer = json!({"rate": clinic.rate, "location": fixed_id(clinic.location)});
     if !clinic.is_for_own_patients {
-        let args = [json!(slots), offer];
-        return unless_refused(
-            seeder.submit(clinic.doctor, "appointments:OfferSlots", &args).await,
-        );
+        let offer =
+            calls::appointments::offer_slots(&typed::<Vec<_>>(json!(slots))?, &typed(offer)?);
+        return unless_refused(seeder.submit(clinic.doctor, &offer).await);
     }
     let (slots, offer): (Vec<NewSlot>, SlotOffer) =
         serde_json::from_value(json!([slots, offer])).expect("the demo's slots are well formed");
@@ -137,9 +132,9 @@ async fn book(seeder: &Seeder, slot: Id) -> Outcome<()> {
             "participant": [{"actor": patient, "status": "accepted"}],
         }),
     };
-    let args = [json!(reason.id()), json!(slot)];
+    let book = calls::appointments::book(&reason.id(), &slot);
     seeder.store(reason).await?;
-    unless_refused(seeder.submit("alice", "appointments:Book", &args).await)
+    unless_refused(seeder.submit("alice", &book).await)
 }
 
 fn slot_id(doctor: &str, day: i64, index: i64) -> Id {

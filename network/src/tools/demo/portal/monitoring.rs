@@ -1,9 +1,10 @@
 //! One minute of readings from Alice's pulse meter. The ledger accepts none that are much older than the device's link.
 
 use carecord_sdk::health::Samples;
+use carecord_sdk::health::calls;
 use serde_json::{Value, json};
 
-use super::seeder::{Draft, Seeder, card, fixed_id, ledger};
+use super::seeder::{Draft, Seeder, card, fixed_id, ledger, typed};
 use crate::clock::moment;
 use crate::error::Outcome;
 use crate::session::from_sdk;
@@ -15,8 +16,8 @@ const INTERVAL_MS: i64 = 5_000;
 pub(super) async fn measure(seeder: &Seeder) -> Outcome<()> {
     let (id, device) = (fixed_id("device link"), seeder.person(DEVICE)?);
     let link = json!({"id": id, "device": device.id(), "until": seeder.calendar.in_days(90)});
-    seeder.submit("alice", "telemetry:LinkDevice", &[link]).await?;
-    seeder.submit(DEVICE, "telemetry:AcceptLink", &[json!(id)]).await?;
+    seeder.submit("alice", &calls::telemetry::link_device(&typed(link)?)).await?;
+    seeder.submit(DEVICE, &calls::telemetry::accept_link(&id)).await?;
     let chain = ledger(|| device.chain(&id)).await?;
     let Some(tip) = chain.tip.filter(|tip| tip.seq == 0) else { return Ok(()) };
     let (start, end) = (chain.link.from - 60, chain.link.from);

@@ -8,6 +8,7 @@ use carecord_health::ids::Id;
 use carecord_health::model::Record;
 use carecord_proto::hash::sha256;
 use carecord_sdk::card::Card;
+use carecord_sdk::health::Call;
 use carecord_sdk::health::{Person, Upload};
 use futures::future::LocalBoxFuture;
 use serde_json::Value;
@@ -83,14 +84,13 @@ impl Seeder {
     }
 
     /// Submits a transaction. It is no failure if an interrupted run, or a user, has already made the change.
-    pub(super) async fn submit(&self, user: &str, function: &str, args: &[Value]) -> Outcome<()> {
+    pub(super) async fn submit<T>(&self, user: &str, call: &Call<T>) -> Outcome<()> {
         let entry = self.session.file().user(user)?;
         let contract = match enrolment::is_person(entry) {
             true => self.person(user)?.contract().clone(),
             false => enrolment::contract(&self.session, entry, &self.channel)?.routed(),
         };
-        let text = |arg: &Value| arg.as_str().map_or_else(|| arg.to_string(), str::to_owned);
-        match ledger(|| contract.submit(function, args.iter().map(text))).await {
+        match ledger(|| call.send(&contract)).await {
             Err(failure) if !failure.is(TAKEN) && !failure.is(STATE) => Err(failure),
             _ => self.settle().await,
         }
@@ -159,4 +159,9 @@ pub(super) fn card(
 ) -> Outcome<Card> {
     Card::new(title.to_owned(), Some(kind.to_owned()), date, source.map(str::to_owned))
         .map_err(|error| Failure::new(Code::Demonstration, error))
+}
+
+/// An argument that is shorter to write as JSON, where optional fields are left out.
+pub(super) fn typed<T: serde::de::DeserializeOwned>(json: serde_json::Value) -> Outcome<T> {
+    serde_json::from_value(json).map_err(|error| Failure::new(Code::Demonstration, error))
 }

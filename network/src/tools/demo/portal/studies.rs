@@ -7,11 +7,14 @@ use std::path::Path;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use carecord_health::ids::Id;
+use carecord_health::vocabulary::Decision;
 use carecord_proto::hash::sha256;
+use carecord_sdk::health::calls;
 use serde_json::{Value, json};
 
 use super::private;
-use super::seeder::{Draft, Seeder, card, fixed_id};
+use super::seeder::{Draft, Seeder, card, fixed_id, typed};
 use crate::error::Outcome;
 use crate::state::replace_file;
 
@@ -45,12 +48,10 @@ pub(super) async fn publish_and_invite(seeder: &Seeder, portal: &Path) -> Outcom
     for user in ["researcher", "ethics", "doctor-a", "doctor-b"] {
         private::save(seeder, portal, user, "study-sheets", &json!([proposed, content]))?;
     }
-    seeder.submit("ethics", "research:Approve", &[json!(id), json!("permit")]).await?;
+    seeder.submit("ethics", &calls::research::approve(&id, &Decision::Permit)).await?;
     let (name, card) = ("study sheet".to_owned(), card(APPROVED.title, "study", None, None)?);
     seeder.store(Draft { name, author: "doctor-a", patient: "alice", card, content }).await?;
-    seeder
-        .submit("doctor-a", "research:Offer", &[json!(id), json!(seeder.id_of("alice")?), json!(0)])
-        .await
+    seeder.submit("doctor-a", &calls::research::offer(&id, &seeder.id_of("alice")?, 0)).await
 }
 
 /// Returns the study's id and its information sheet.
@@ -58,7 +59,7 @@ async fn publish(
     seeder: &Seeder,
     portal: &Path,
     Study { file, title, description }: &Study,
-) -> Outcome<(String, Value)> {
+) -> Outcome<(Id, Value)> {
     let hash = |text: &str| hex::encode(sha256(&[text.as_bytes()]));
     let (salt, protocol) = (fixed_id(title), hash(description));
     let commitment = hash(&format!("{SCHEMA}\n{salt}\n{protocol}\n{title}\n{description}"));
@@ -68,12 +69,12 @@ async fn publish(
         private::save(seeder, portal, user, &format!("protocol/{protocol}/0"), &copy)?;
     }
     replace_file(&seeder.files.join(file), sheet.to_string().as_bytes())?;
-    let id = commitment[..32].to_owned();
+    let id: Id = typed(json!(commitment[..32]))?;
     let study = json!({
         "id": id, "protocol": commitment, "ethics": seeder.msp_of("HospitalA")?,
         "use": {"purpose": "DUO:0000006", "keeps": ["DUO:0000045"]},
         "currency": "CARE", "reward": "2000", "places": 20, "until": seeder.calendar.in_days(180),
     });
-    seeder.submit("researcher", "research:PublishStudy", &[study]).await?;
+    seeder.submit("researcher", &calls::research::publish_study(&typed(study)?)).await?;
     Ok((id, sheet))
 }

@@ -72,7 +72,12 @@ async fn check_confirmed(cluster: &Cluster, record: &Record) -> Result<(), Strin
         let mut shares = Vec::new();
         for vault in 0..VAULTS {
             let released = record.call(cluster, reader, vault, &Call::Release(&tx_id)).await;
-            shares.push(released.ok().flatten().ok_or(format!("vault {vault} lacks a key share"))?);
+            shares.push(
+                released
+                    .ok()
+                    .flatten()
+                    .ok_or_else(|| format!("vault {vault} lacks a key share"))?,
+            );
         }
         for (one, other) in [(0, 1), (0, 2), (1, 2)] {
             let are_replicas = cluster.cast.organisations[one] == cluster.cast.organisations[other];

@@ -15,6 +15,7 @@ use carecord_msp::{Signer, SigningIdentity};
 use carecord_proto::vault_name;
 use carecord_sealing::EncryptionKey;
 use carecord_vault::{Contents, Limits, Store, VaultMetrics, VaultService};
+use carecord_wait::eventually;
 use tonic::transport::Server;
 
 use super::{MSP, Running, View, Ward, now, validity};
@@ -112,13 +113,5 @@ fn on_disk(dir: &Path) -> Contents {
 
 /// Connections of a vault that was stopped have tasks of their own, which let go of its stores a moment later.
 pub(crate) async fn open(path: &Path) -> Store {
-    let mut opened = Store::open(path, now());
-    for _ in 0..100 {
-        if opened.is_ok() {
-            break;
-        }
-        tokio::time::sleep(std::time::Duration::from_millis(100)).await;
-        opened = Store::open(path, now());
-    }
-    opened.unwrap()
+    eventually(|| async { Store::open(path, now()) }).await
 }

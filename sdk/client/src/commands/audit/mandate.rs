@@ -10,11 +10,10 @@ use serde_json::json;
 
 use super::moment;
 use crate::clock::now_unix_s;
-use crate::codes::Code;
 use crate::commands::acting::Acting;
 use crate::commands::record::parse_id;
 use crate::commands::target::{Caller, Purposeful};
-use crate::error::{Failure, Outcome};
+use crate::error::Outcome;
 use crate::homes::across;
 use crate::output::{Output, table};
 use crate::session::from_sdk;
@@ -101,11 +100,8 @@ impl Named {
         let approved = async {
             let session = self.caller.open()?;
             let contract = self.caller.contract(&session, NAME)?;
-            let args = [parse_id(&self.mandate)?.to_string()];
-            let answer = contract.submit("audit:ApproveMandate", args).await;
-            let answer = answer.map_err(|error| from_sdk(&error))?;
-            carecord_health::parse_result(&answer)
-                .map_err(|error| Failure::new(Code::Endorse, error))
+            let approve = calls::audit::approve_mandate(&parse_id(&self.mandate)?);
+            approve.send(&contract).await.map_err(|error| from_sdk(&error))
         };
         let mandate: Mandate = self.caller.placed(approved.await)?;
         show(output, &mandate, || format!("mandate {} holds", mandate.id));

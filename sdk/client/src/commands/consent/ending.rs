@@ -9,7 +9,9 @@ use carecord_health::error as refusal;
 use carecord_health::identity::PublicSubject;
 use carecord_health::ids::{Id, MspId};
 use carecord_health::vocabulary::{Effect, Purpose, Role};
+use carecord_sdk::health::Call;
 use carecord_sdk::health::Person;
+use carecord_sdk::health::calls;
 use clap::Args;
 use serde::de::DeserializeOwned;
 use serde_json::json;
@@ -118,11 +120,8 @@ pub(in crate::commands) async fn revoke_without_home(
 
 pub(super) async fn revoke_for(me: &Acting, step: RevokedFor) -> Outcome<()> {
     let (patient, reader) = (me.id_of(&step.patient)?, me.id_of(&step.from)?);
-    let args = [patient.to_string(), reader.to_string()];
-    let answer =
-        me.administer(async |it| it.submit("consent:EndAccessFor", args.clone()).await).await?;
-    let EndedAccess { revoked, .. } = carecord_health::parse_result(&answer)
-        .map_err(|error| Failure::new(Code::Endorse, error))?;
+    let end = calls::consent::end_access_for(&patient, &reader);
+    let EndedAccess { revoked, .. } = me.administer(async |admin| end.send(admin).await).await?;
     let value = json!({"schema": "carecord.access-end/v1", "subject": reader, "revoked": revoked});
     me.output.result(&value, || {
         format!("{} can no longer read, add records or send messages", step.from)
@@ -249,7 +248,7 @@ impl Patient<'_> {
 
     /// Revokes, on the main channel, a permit that may be in a circle that cannot be read.
     async fn revoke_unread(&self, id: &Id) -> Outcome<()> {
-        if self.call::<()>(self.me, "consent:RevokeInCircles", id).await?.is_none() {
+        if self.call(self.me, calls::consent::revoke_in_circles(id)).await?.is_none() {
             return self.waiting();
         }
         let value = json!({"schema": "carecord.revocation/v1", "grant": id, "stillInForce": [], "incomplete": true});
@@ -306,11 +305,12 @@ impl Patient<'_> {
 
     async fn end_grant(&self, there: &Acting, grant: &Grant) -> Outcome<Option<()>> {
         if self.is_home_down {
-            return self.call(there, "consent:RevokeWithoutHome", &grant.id).await;
+            return self.call(there, calls::consent::revoke_without_home(&grant.id)).await;
         }
-        match self.call(there, "consent:Revoke", &grant.id).await {
+        match self.call(there, calls::consent::revoke(&grant.id)).await {
             Err(failure) if is_circle_down(there, &failure) && grant.effect == Effect::Permit => {
-                self.call(&there.on(there.parent())?, "consent:RevokeInCircles", &grant.id).await
+                self.call(&there.on(there.parent())?, calls::consent::revoke_in_circles(&grant.id))
+                    .await
             }
             done => done,
         }
@@ -329,7 +329,7 @@ impl Patient<'_> {
             if is_incomplete { None } else { self.end_in_circles(&reader, &grants).await };
         let is_done = match in_circle {
             Some(is_done) => is_done,
-            None => self.call::<EndedAccess>(me, "consent:EndAccess", &reader.id).await?.is_some(),
+            None => self.call(me, calls::consent::end_access(&reader.id)).await?.is_some(),
         };
         if !is_done {
             return self.waiting();
@@ -384,7 +384,7 @@ impl Patient<'_> {
         if reader.role != Role::Insurer || places.any(|there| there.channel != circle.channel) {
             return None;
         }
-        let ended = self.call::<EndedAccess>(circle, "consent:EndAccess", &reader.id).await;
+        let ended = self.call(circle, calls::consent::end_access(&reader.id)).await;
         ended.ok().map(|ended| ended.is_some())
     }
 
@@ -451,15 +451,11 @@ impl Patient<'_> {
     }
 
     /// Calls a patient's function; `None` while a second guardian has to make the same call.
-    async fn call<T: DeserializeOwned>(
-        &self,
-        there: &Acting,
-        function: &str,
-        id: &Id,
-    ) -> Outcome<Option<T>> {
-        let call =
-            async |person: &Person| person.act_as(self.ward, function, vec![id.to_string()]).await;
-        there.change(call).await
+    async fn call<T: DeserializeOwned>(&self, there: &Acting, call: Call<T>) -> Outcome<Option<T>> {
+        let act = async |person: &Person| {
+            person.act_as(self.ward, call.function(), call.arguments().to_vec()).await
+        };
+        there.change(act).await
     }
 
     fn waiting(&self) -> Outcome<()> {

@@ -227,7 +227,7 @@ impl Places {
 /// Asks only the caller's own organisation, because the insurer must not learn the ids of other records.
 async fn has_erased(circle: &Person, record: &Id) -> Result<bool, Error> {
     let contract = circle.contract();
-    let proposal = contract.proposal("records:Tombstone").arguments([record.to_string()]);
+    let proposal = calls::records::tombstone(record).proposal(contract);
     match proposal
         .organisations([contract.network().gateway().signer().msp_id()])
         .build()?

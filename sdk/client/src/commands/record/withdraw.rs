@@ -29,8 +29,7 @@ pub(super) async fn withdraw(me: &Acting, step: Misfiled) -> Outcome<()> {
     }
     let there = withdraw_where_it_is(me, &id).await?;
     if step.erase {
-        let erased =
-            there.administer(async |it| it.submit("records:Erase", [id.to_string()]).await);
+        let erased = there.administer(async |admin| calls::records::erase(&id).send(admin).await);
         erased.await.map_err(|it| it.at(format!("record {id}, which is withdrawn")))?;
     }
     let value = json!({"schema": "carecord.withdrawal/v1", "record": id, "erased": step.erase});
@@ -46,8 +45,7 @@ pub(super) async fn withdraw(me: &Acting, step: Misfiled) -> Outcome<()> {
 async fn withdraw_where_it_is(me: &Acting, id: &Id) -> Outcome<Acting> {
     for circle in me.with_all_circles()?.into_iter().skip(1) {
         let dry_run = circle.ask(async |person| {
-            let proposal =
-                person.contract().proposal("records:Withdraw").arguments([id.to_string()]);
+            let proposal = calls::records::withdraw(id).proposal(person.contract());
             // Only the caller's own peer is asked, so that the insurer does not learn of records that are not in its circle.
             proposal.organisations([&me.user.msp_id]).build()?.evaluate().await
         });

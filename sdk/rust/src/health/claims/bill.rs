@@ -12,6 +12,7 @@ use carecord_health::model::Record;
 
 use super::{Asked, Fields, Insurance, Lines, Membership, sealed};
 use crate::fhir::claim::Invoice;
+use crate::health::calls;
 use crate::health::{Person, json};
 use crate::{Error, operation};
 
@@ -82,7 +83,7 @@ impl Person {
 
     /// Asks the contract whether it would take the claim; the own organisation's peer alone sees it.
     pub async fn check_bill(&self, bill: &Bill) -> Result<(), Error> {
-        let mut proposal = self.contract.proposal("claims:CheckClaim").arguments([json(&bill.new)]);
+        let mut proposal = calls::claims::check_claim(&bill.new).proposal(&self.contract);
         for (name, bytes) in bill.fields()? {
             proposal = proposal.transient(name, bytes);
         }
@@ -99,7 +100,7 @@ impl Person {
     pub async fn hand_in(&self, bill: &Bill, record: &Record) -> Result<Claim, Error> {
         let new = NewClaim { record: record.id.clone(), ..bill.new.clone() };
         let sides = [&bill.member.enrolment.insurer, &self.own_msp()?];
-        self.between("claims:Submit", vec![json(&new)], bill.fields()?, sides).await
+        self.between(calls::claims::submit(&new), bill.fields()?, sides).await
     }
 
     /// Takes out of the chart what tries have left that did not become the claim.

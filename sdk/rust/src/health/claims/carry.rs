@@ -6,12 +6,13 @@ use carecord_health::ids::Id;
 
 use crate::Error;
 use crate::health::Person;
+use crate::health::calls;
 
 impl Person {
     /// What was said so. Outside a circle nothing counts, and nobody is asked.
     pub async fn carried(&self, enrolment: &Id) -> Result<Carried, Error> {
         match circle::parent(self.network().name()) {
-            Some(_) => self.evaluate("claims:Carried", [enrolment.to_string()]).await,
+            Some(_) => self.call(calls::claims::carried(enrolment)).await,
             None => Ok(Carried { agreed: Vec::new(), proposed: None }),
         }
     }

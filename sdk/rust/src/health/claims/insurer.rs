@@ -13,6 +13,7 @@ use super::{
     Asked, Basis, Decided, Fields, Insurance, Lines, Membership, openings, outcomes, sealed,
 };
 use crate::Error;
+use crate::health::calls;
 use crate::health::{Person, json, random_id};
 
 /// Why a claim that refers to an authorisation cannot be decided.
@@ -29,7 +30,7 @@ impl Person {
     ) -> Result<Insurance, Error> {
         let (schedule, commitment) = sealed(Kind::Schedule, schedule)?;
         let new = NewPlan { id: random_id()?, terms, schedule: commitment, network };
-        let plan = self.submit("claims:RegisterPlan", [json(&new)]).await?;
+        let plan = self.call(calls::claims::register_plan(&new, None)).await?;
         Ok(Insurance { plan, schedule, tag_key })
     }
 
@@ -45,7 +46,7 @@ impl Person {
         let commitment = sealed(Kind::Member, &secret)?.1;
         let (id, plan, member) = (random_id()?, plan.id.clone(), member.clone());
         let new = NewEnrolment { id, plan, member, secret: commitment, from, until };
-        let enrolment = self.submit("claims:Enroll", [json(&new)]).await?;
+        let enrolment = self.call(calls::claims::enroll(&new)).await?;
         Ok(Membership { enrolment, secret })
     }
 
@@ -57,9 +58,8 @@ impl Person {
         decision: Decision,
         until: i64,
     ) -> Result<Asked, Error> {
-        let id = asked.authorisation.id.to_string();
-        let args = [id, decision.as_str().to_owned(), until.to_string()];
-        let authorisation = self.evaluate("claims:DecidePriorAuth", args).await?;
+        let decide = calls::claims::decide_prior_auth(&asked.authorisation.id, &decision, until);
+        let authorisation = self.preview(decide).await?;
         let answered = Asked { authorisation, service: asked.service.clone() };
         match answered.is_open() {
             true => Ok(answered),
@@ -112,8 +112,7 @@ impl Person {
         }
         let Decided { claim, outcome, paid } = proposed.clone();
         let sides = [&claim.insurer, &claim.provider];
-        let args = vec![claim.id.to_string()];
-        let claim: Claim = self.between("claims:Adjudicate", args, fields, sides).await?;
+        let claim = self.between(calls::claims::adjudicate(&claim.id), fields, sides).await?;
         match proposed.is_of(&claim) {
             true => Ok(Decided { claim, outcome, paid }),
             false => Err(Error::Untrusted("the decision on the ledger is another one")),
@@ -130,9 +129,9 @@ impl Person {
     ) -> Result<Claim, Error> {
         let other = sealed(Kind::Encounter, facts)?.0;
         let fields = vec![("claim", lines.bytes.clone()), ("other", other)];
-        let args = vec![claim.id.to_string(), encounter.to_string()];
+
         let sides = [&claim.insurer, &claim.provider];
-        self.between("claims:ReportOverlap", args, fields, sides).await
+        self.between(calls::claims::report_overlap(&claim.id, encounter), fields, sides).await
     }
 
     /// Pays a practitioner for decided claims; `receipt` for money outside the ledger.
@@ -164,7 +163,7 @@ impl Person {
             fields.push(("paid", openings(Kind::Outcome, paid.iter())?));
         }
         let sides = [&first.insurer, &first.provider];
-        self.between("claims:Remit", vec![json(&new)], fields, sides).await
+        self.between(calls::claims::remit(&new), fields, sides).await
     }
 
     /// Proposes to a patient to pay in instalments; `claims` are those that the plan names.
@@ -174,10 +173,10 @@ impl Person {
         claims: &[Decided],
     ) -> Result<PaymentPlan, Error> {
         let Some(first) = claims.first().map(|decided| &decided.claim) else {
-            return self.submit("claims:CreatePlan", [json(plan)]).await;
+            return self.call(calls::claims::create_plan(plan)).await;
         };
         let fields = vec![("outcomes", outcomes(claims)?)];
         let sides = [&first.insurer, &first.provider];
-        self.between("claims:CreatePlan", vec![json(plan)], fields, sides).await
+        self.between(calls::claims::create_plan(plan), fields, sides).await
     }
 }

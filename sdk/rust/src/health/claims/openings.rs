@@ -14,7 +14,8 @@ use zeroize::Zeroizing;
 
 use super::{Basis, Decided, Insurance, sealed};
 use crate::Error;
-use crate::health::{Person, answer, parse};
+use crate::health::calls;
+use crate::health::{Person, answer};
 use crate::wrap::EncryptionKey;
 
 const KEY_DOMAIN: &[u8] = b"carecord-decision-key-v1";
@@ -139,14 +140,15 @@ impl Person {
     ///
     /// Another organisation's peer is asked if the own one joined too late to know it all.
     pub async fn decisions(&self, enrolment: &Id) -> Result<Vec<DecidedYear>, Error> {
-        let (function, args) = ("claims:Decisions", [enrolment.to_string()]);
-        let own: Vec<DecidedYear> = self.evaluate(function, args.clone()).await?;
+        let call = calls::claims::decisions(enrolment);
+        let own = call.send(&self.contract).await?;
         if is_whole(&own) {
             return Ok(own);
         }
         for org in self.organisations()? {
-            let answer = answer(&self.network_at(&org)?, org.as_str(), function, &args).await;
-            let years = answer.and_then(|answer| parse::<Vec<DecidedYear>>(&answer));
+            let network = self.network_at(&org)?;
+            let answer = answer(&network, org.as_str(), call.function(), call.arguments()).await;
+            let years = answer.and_then(|answer| call.decode(&answer));
             if let Ok(years) = years
                 && is_whole(&years)
             {

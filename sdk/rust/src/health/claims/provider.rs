@@ -10,7 +10,8 @@ use carecord_health::ids::{Commitment, Id};
 
 use super::{Asked, Fields, Insurance, Lines, Membership, sealed};
 use crate::Error;
-use crate::health::{Person, json, random_id};
+use crate::health::calls;
+use crate::health::{Person, random_id};
 
 /// For the provider.
 impl Person {
@@ -31,8 +32,7 @@ impl Person {
     /// Signs when the caller treated a patient; the facts go to the patient by another way.
     pub async fn sign_encounter(&self, facts: &EncounterFacts) -> Result<Encounter, Error> {
         let commitment = sealed(Kind::Encounter, facts)?.1;
-        let args = [random_id()?.to_string(), facts.patient.to_string(), commitment.to_string()];
-        self.submit("claims:SignEncounter", args).await
+        self.call(calls::claims::sign_encounter(&random_id()?, &facts.patient, &commitment)).await
     }
 
     /// Hands a claim in; `record` is the sealed one with codes and diagnoses, which the patient lets the insurer read.
@@ -59,7 +59,7 @@ impl Person {
             ("member", sealed(Kind::Member, &member.secret)?.0),
         ];
         let sides = [&member.enrolment.insurer, &own];
-        self.between("claims:Submit", vec![json(&new)], fields, sides).await
+        self.between(calls::claims::submit(&new), fields, sides).await
     }
 
     /// Asks for another decision; `corrected` is the lines before and after, with the membership.
@@ -78,7 +78,7 @@ impl Person {
             fields.push(("member", sealed(Kind::Member, &member.secret)?.0));
         }
         let sides = [&claim.insurer, &claim.provider];
-        self.between("claims:Appeal", vec![json(&new)], fields, sides).await
+        self.between(calls::claims::appeal(&new), fields, sides).await
     }
 }
 
@@ -86,7 +86,7 @@ impl Person {
 impl Person {
     /// Accepts a payment plan, or declines it.
     pub async fn answer_payment_plan(&self, plan: &Id, accept: bool) -> Result<PaymentPlan, Error> {
-        let function = if accept { "claims:AcceptPlan" } else { "claims:DeclinePlan" };
-        self.submit(function, [plan.to_string()]).await
+        let answer = if accept { calls::claims::accept_plan } else { calls::claims::decline_plan };
+        self.call(answer(plan)).await
     }
 }

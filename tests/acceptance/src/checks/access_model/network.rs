@@ -12,6 +12,7 @@ use carecord::wallet::Wallet;
 use carecord::{chain, circles, people};
 use carecord_ca::{KeyKind, Person};
 use carecord_health::identity::RecoveryContacts;
+use carecord_wait::{NotYet, until};
 use futures::future::try_join_all;
 
 use super::broken;
@@ -23,7 +24,6 @@ use crate::registered::register_on;
 use crate::trial::{CHANNEL, Trial};
 
 const TIMEOUT: Duration = Duration::from_secs(180);
-const POLL: Duration = Duration::from_millis(100);
 
 pub(super) struct Network {
     pub(super) trial: Trial,
@@ -148,13 +148,10 @@ impl Network {
 
     pub(super) async fn wait_for(&self, org: Org) -> Outcome<()> {
         let node = self.session().file().node(&org.peer())?;
-        let deadline = tokio::time::Instant::now() + TIMEOUT;
-        loop {
-            match chain::height(self.session(), node, CHANNEL).await {
-                Err(_) if tokio::time::Instant::now() < deadline => tokio::time::sleep(POLL).await,
-                height => return height.map(drop),
-            }
-        }
+        until(TIMEOUT, || async {
+            chain::height(self.session(), node, CHANNEL).await.map(drop).map_err(NotYet)
+        })
+        .await
     }
 
     /// The other members remove an organisation from the main channel. Its peer keeps running.

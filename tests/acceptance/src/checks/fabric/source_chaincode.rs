@@ -1,7 +1,7 @@
 //! Source chaincode and a Rust service survive a kill of their process and of the peer.
 
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use carecord::chaincodes::{Content, Package};
 use carecord::codes::Code;
@@ -9,6 +9,7 @@ use carecord::configuring;
 use carecord::error::{Failure, Outcome};
 use carecord::process::{End, Process};
 use carecord::state::replace_file;
+use carecord_wait::{NotYet, until};
 use serde_json::{Value, json};
 
 use crate::program::{Program, Started};
@@ -23,7 +24,6 @@ const PEERS: [&str; 2] = ["hospital-a", "hospital-b"];
 const USER: &str = "client-a";
 const BUILD_TIMEOUT: Duration = Duration::from_secs(900);
 const TIMEOUT: Duration = Duration::from_secs(120);
-const POLL: Duration = Duration::from_millis(250);
 
 pub(super) async fn run(context: &Context) -> Outcome<Finding> {
     let trial = Trial::up(context, "source-chaincode", BENCH).await?;
@@ -204,11 +204,7 @@ async fn wait_for_end(processes: &[Process], otherwise: &str) -> Outcome<()> {
 }
 
 async fn wait_until(timeout: Duration, holds: impl Fn() -> bool, otherwise: &str) -> Outcome<()> {
-    let deadline = Instant::now() + timeout;
-    while !holds() {
-        require(Instant::now() < deadline, otherwise)?;
-        tokio::time::sleep(POLL).await;
-    }
+    until(timeout, || async { require(holds(), otherwise).map_err(NotYet) }).await?;
     Ok(())
 }
 

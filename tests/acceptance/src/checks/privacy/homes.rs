@@ -16,13 +16,13 @@ use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 use carecord::session::takes_connections;
 use carecord::state::replace_file;
+use carecord_wait::{holds, until};
 
 use super::town::{Town, topology};
 use crate::{Context, Finding};
 use scenario::Scenario;
 
 const START: Duration = Duration::from_secs(60);
-const POLL: Duration = Duration::from_millis(100);
 
 pub(super) async fn visitor(context: &Context) -> Outcome<Finding> {
     let mut scenario = begin(context, "home-visitor").await?;
@@ -86,12 +86,8 @@ async fn without_main_channel(scenario: &mut Scenario) -> Outcome<()> {
         replace_file(&path, b"this ledger cannot be opened")?;
     }
     trial.spawn(peer)?;
-    let started = async {
-        while !takes_connections(peer) {
-            tokio::time::sleep(POLL).await;
-        }
-    };
-    tokio::time::timeout(START, started).await.map_err(|it| Failure::new(Code::Deadline, it))?;
+    let closed = || Failure::new(Code::Deadline, "it takes no connections").at(&peer.name);
+    until(START, || async { holds(takes_connections(peer), closed) }).await?;
     let lines = "record open $RECORD --as doctor-D => +penicillin
         consent revoke $GRANT --as p-c
         record open $RECORD --as doctor-D => CR-VLT-031";

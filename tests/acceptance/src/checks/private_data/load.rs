@@ -5,12 +5,13 @@ use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::JoinHandle;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 use carecord::session::{Session, from_sdk};
 use carecord_sdk::{Contract, Error};
+use carecord_wait::{NotYet, until};
 
 use super::{COLLECTIONS, Collection};
 use crate::load as public;
@@ -19,7 +20,6 @@ use crate::trial::Trial;
 const CLIENTS: usize = 24;
 /// Pause of a client after a failure.
 const PAUSE: Duration = Duration::from_millis(50);
-const POLL: Duration = Duration::from_millis(20);
 
 /// A private value that was reported VALID.
 #[derive(Debug, Clone)]
@@ -84,19 +84,19 @@ impl Load {
 
     /// Waits until `count` writes in all are VALID.
     pub(super) async fn wait_for(&self, count: usize, patience: Duration) -> Outcome<()> {
-        let deadline = Instant::now() + patience;
-        loop {
+        until(patience, || async {
+            let is_over = self.thread.as_ref().is_none_or(JoinHandle::is_finished);
             let valid = lock(&self.shared.written).len();
             if valid >= count {
                 return Ok(());
             }
-            let over = self.thread.as_ref().is_none_or(JoinHandle::is_finished);
-            if over || Instant::now() >= deadline {
-                let cause = format!("{valid} of {count} writes are VALID: {}", self.errors());
-                return Err(Failure::new(Code::Short, cause));
-            }
-            tokio::time::sleep(POLL).await;
-        }
+            let failure = Failure::new(
+                Code::Short,
+                format!("{valid} of {count} writes are VALID: {}", self.errors()),
+            );
+            Err(if is_over { failure.into() } else { NotYet(failure) })
+        })
+        .await
     }
 
     /// Lets calls under way end; what is VALID, and how often what failed.

@@ -5,18 +5,18 @@ use std::time::{Duration, Instant};
 
 use carecord::codes::Code;
 use carecord::configuring;
-use carecord::error::{Failure, Outcome};
+use carecord::error::{Failure, Outcome, Symptom};
 use carecord::participation::{self, Standing};
 use carecord::process::Process;
 use carecord::state::NodeEntry;
 use carecord::topology::{Node, Organisation, OrganisationRole, Topology};
 use carecord_orderer::Consenters;
+use carecord_wait::{NotYet, holds, until};
 use prost::Message;
 
 use super::{NEW, PATIENCE, Run};
 use crate::trial::{CHANNEL, Trial};
 
-const POLL: Duration = Duration::from_millis(50);
 const SETTLES: Duration = Duration::from_secs(60);
 /// What the log of an orderer says that lost its data.
 const MUST_NOT_VOTE: &str = "must not vote under this id again";
@@ -76,53 +76,44 @@ impl Run {
     pub(super) async fn hand_block(&self, node: &NodeEntry) -> Outcome<()> {
         let session = self.trial.session();
         let admin = session.file().admin(&node.organisation)?;
-        let deadline = Instant::now() + SETTLES;
-        loop {
+        until(SETTLES, || async {
             let channel = session.file().channel(Some(CHANNEL))?;
             let mut others = channel.clone();
             others.orderers.retain(|name| *name != node.name);
             let current = configuring::current(session, &others, admin).await?;
-            let block = current.block.encode_to_vec();
-            match participation::join(session, node, &block) {
-                Err(failure) if failure.to_string().contains("already exists") => return Ok(()),
+            match participation::join(session, node, &current.block.encode_to_vec()) {
+                Err(failure) if failure.shows(Symptom::AlreadyJoined) => Ok(()),
                 // It has just been started.
-                Err(_) if Instant::now() < deadline => tokio::time::sleep(POLL).await,
-                result => return result,
+                joined => joined.map_err(NotYet),
             }
-        }
+        })
+        .await
     }
 
     /// Waits until the node has fetched the chain, found itself named in it, and was told that it may not vote.
     pub(super) async fn refused(&self, node: &NodeEntry, said: u64) -> Outcome<Standing> {
-        let deadline = Instant::now() + SETTLES;
-        loop {
+        until(SETTLES, || async {
             let standing = participation::standing(self.trial.session(), node, CHANNEL)?;
             let told = std::fs::read(&node.log_file).is_ok_and(|log| {
                 let begin = usize::try_from(said).unwrap_or(usize::MAX).min(log.len());
                 String::from_utf8_lossy(&log[begin..]).contains(MUST_NOT_VOTE)
             });
-            let done = told && standing.status == "active" && standing.relation == "follower";
-            if done {
-                return Ok(standing);
-            }
-            if Instant::now() >= deadline {
+            holds(told && standing.status == "active" && standing.relation == "follower", || {
                 let cause =
                     format!("a wiped orderer was not told that it may not vote: {standing:?}");
-                return Err(Failure::new(Code::Short, cause).at(&node.name));
-            }
-            tokio::time::sleep(POLL).await;
-        }
+                Failure::new(Code::Short, cause).at(&node.name)
+            })?;
+            Ok(standing)
+        })
+        .await
     }
 
     pub(super) async fn healthy(&self, node: &NodeEntry) -> Outcome<()> {
-        let deadline = Instant::now() + SETTLES;
-        while !matches!(carecord::bringup::http_get(node, "/healthz"), Ok((200, _))) {
-            if Instant::now() >= deadline {
-                return Err(Failure::new(Code::NodeSlow, "not healthy in time").at(&node.name));
-            }
-            tokio::time::sleep(POLL).await;
-        }
-        Ok(())
+        until(SETTLES, || async {
+            let is_healthy = matches!(carecord::bringup::http_get(node, "/healthz"), Ok((200, _)));
+            holds(is_healthy, || Failure::new(Code::NodeSlow, "not healthy in time").at(&node.name))
+        })
+        .await
     }
 }
 

@@ -1,11 +1,12 @@
 //! Bad TLS pairs in the files of each kind of node, while it runs and before it starts.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use carecord::bringup::http_get;
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 use carecord::state::{NodeEntry, read_text};
+use carecord_wait::{holds, until};
 
 use super::pairs::{self, Pair};
 use crate::trial::{DEMO, Trial, process};
@@ -59,13 +60,11 @@ pub(super) async fn check(context: &Context) -> Outcome<Finding> {
 /// Waits until the node says so, on a new connection: to that it has shown a good certificate.
 async fn refuses(node: &NodeEntry, wanted: bool) -> Outcome<()> {
     let line = format!("carecord_certificate_refused{{kind=\"tls\"}} {}", u8::from(wanted));
-    let begun = Instant::now();
-    while !http_get(node, "/metrics").is_ok_and(|(_, metrics)| metrics.contains(&line)) {
-        if begun.elapsed() > PATIENCE {
-            return Err(Failure::new(Code::Short, format!("no {line}")).at(&node.name));
-        }
-        tokio::time::sleep(Duration::from_millis(100)).await;
-    }
+    until(PATIENCE, || async {
+        let has_line = http_get(node, "/metrics").is_ok_and(|(_, metrics)| metrics.contains(&line));
+        holds(has_line, || Failure::new(Code::Short, format!("no {line}")).at(&node.name))
+    })
+    .await?;
     Ok(())
 }
 

@@ -8,6 +8,7 @@ use std::time::{Duration, SystemTime};
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 use carecord::state::{read_text, replace_file};
+use carecord_wait::{NotYet, holds, until};
 use serde::Deserialize;
 use tokio::process::{Child, Command};
 
@@ -21,7 +22,7 @@ const ADDRESS: &str = "127.0.0.1:9090";
 /// What stands before a length of time in those files.
 const BEFORE_TIMES: [&str; 4] = ["[", "offset ", "for: ", "_interval: "];
 const DAY_S: u32 = 86_400;
-const START_TRIES: usize = 200;
+const START_TIMEOUT: Duration = Duration::from_secs(100);
 const PATIENCE: Duration = Duration::from_secs(30);
 
 /// Ends when it is dropped.
@@ -77,13 +78,14 @@ impl Prometheus {
     }
 
     async fn scraping(self, query: &str, targets: usize) -> Outcome<Self> {
-        for _ in 0..START_TRIES {
-            if self.now(query).await.is_ok_and(|up| up.len() == targets) {
-                return Ok(self);
-            }
-            tokio::time::sleep(Duration::from_millis(200)).await;
-        }
-        Err(Failure::new(Code::Short, "Prometheus does not scrape all nodes"))
+        until(START_TIMEOUT, || async {
+            let up = self.now(query).await.map_err(NotYet)?.len();
+            holds(up == targets, || {
+                Failure::new(Code::Short, format!("Prometheus scrapes {up} of {targets} nodes"))
+            })
+        })
+        .await?;
+        Ok(self)
     }
 
     pub(super) async fn now(&self, query: &str) -> Outcome<Vec<Series>> {

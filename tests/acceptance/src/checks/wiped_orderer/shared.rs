@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 use std::path::Path;
-use std::time::Instant;
 
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
@@ -10,8 +9,9 @@ use carecord::participation;
 use carecord::process::Process;
 use carecord::state::NodeEntry;
 use carecord_orderer::ConsenterView;
+use carecord_wait::{NotYet, holds, until};
 
-use super::{PATIENCE, POLL, Run};
+use super::{PATIENCE, Run};
 use crate::program::Program;
 use crate::trial::{CHANNEL, Trial};
 
@@ -24,32 +24,31 @@ impl Run {
     /// Waits until the leader says that the node votes and has nearly all of its log. Before that a consenter is a learner,
     /// or one whose committed configuration is old, and whoever ends another one meanwhile ends the majority.
     pub(super) async fn votes(&self, node: &NodeEntry) -> Outcome<()> {
-        let deadline = Instant::now() + PATIENCE;
-        loop {
+        until(PATIENCE, || async {
             let leader = self.node(&self.trial.leader().await?)?;
             let told = participation::consenters(self.trial.session(), &leader, CHANNEL);
             let own =
                 told.ok().and_then(|told| told.consenters.into_iter().find(|one| is(node, one)));
             let near = |one: &ConsenterView| one.lag.is_some_and(|lag| lag <= LAG_MAX);
-            if own.as_ref().is_some_and(|one| one.role == "voter" && one.alive && near(one)) {
-                return Ok(());
-            }
-            if Instant::now() >= deadline {
-                let cause = format!("it is to vote, but the leader says: {own:?}");
-                return Err(Failure::new(Code::Short, cause).at(&node.name));
-            }
-            tokio::time::sleep(POLL).await;
-        }
+            holds(
+                own.as_ref().is_some_and(|one| one.role == "voter" && one.alive && near(one)),
+                || {
+                    Failure::new(
+                        Code::Short,
+                        format!("it is to vote, but the leader says: {own:?}"),
+                    )
+                    .at(&node.name)
+                },
+            )
+        })
+        .await
     }
 
     pub(super) async fn answers(&self, node: &NodeEntry) -> Outcome<()> {
-        let deadline = Instant::now() + PATIENCE;
-        while let Err(failure) = participation::answers(self.trial.session(), node) {
-            if Instant::now() >= deadline {
-                return Err(failure);
-            }
-            tokio::time::sleep(POLL).await;
-        }
+        until(PATIENCE, || async {
+            participation::answers(self.trial.session(), node).map_err(NotYet)
+        })
+        .await?;
         Ok(())
     }
 

@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 
 use carecord::error::Outcome;
 use carecord_sdk::Contract;
+use carecord_wait::{holds, until};
 use futures::{StreamExt, TryStreamExt, stream};
 use serde_json::{Value, json};
 
@@ -126,13 +127,11 @@ async fn load_couchdb(couchdb: &CouchDb, count: usize) -> Outcome<()> {
     }
     couchdb.add_indexes(DATABASE, &[index()]).await?;
     // A query waits for the index, but CouchDB may time it out first.
-    let deadline = Instant::now() + INDEXING_TIMEOUT;
-    while !couchdb.find(DATABASE, &case(0, count), "").await?.0.is_success() {
-        if Instant::now() > deadline {
-            return Err(short("CouchDB did not finish its index"));
-        }
-        tokio::time::sleep(Duration::from_secs(1)).await;
-    }
+    until(INDEXING_TIMEOUT, || async {
+        let is_indexed = couchdb.find(DATABASE, &case(0, count), "").await?.0.is_success();
+        holds(is_indexed, || short("CouchDB did not finish its index"))
+    })
+    .await?;
     Ok(())
 }
 

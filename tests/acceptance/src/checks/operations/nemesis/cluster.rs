@@ -9,6 +9,7 @@ use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 use carecord::state::replace_file;
 use carecord_harness::clock;
+use carecord_wait::{NotYet, until};
 use futures::future::{join_all, try_join_all};
 use serde_json::Value;
 use tokio::sync::{RwLock, RwLockReadGuard};
@@ -218,8 +219,7 @@ impl Cluster {
 
     /// Waits until every host is healthy, no record is short, and all nodes of each channel have the same chain.
     pub(super) async fn await_agreement(&self) -> Outcome<()> {
-        let deadline = Instant::now() + PATIENCE / 2;
-        loop {
+        until(PATIENCE / 2, || async {
             let statuses = join_all(HOSTS.map(|(host, ..)| self.status(host))).await;
             let is_whole =
                 |it: &Value| it["healthy"] == true && it["verdict"]["short_records"] == 0;
@@ -227,14 +227,11 @@ impl Cluster {
             let problem = ailing
                 .map(|((host, ..), it)| format!("{host} is not healthy: {}", it["verdict"]))
                 .or_else(|| fork(&statuses));
-            match problem {
-                None => return Ok(()),
-                Some(problem) if Instant::now() > deadline => {
-                    return Err(Failure::new(Code::Short, problem).at("at the end"));
-                }
-                Some(_) => tokio::time::sleep(Duration::from_secs(1)).await,
-            }
-        }
+            problem.map_or(Ok(()), |problem| {
+                Err(NotYet(Failure::new(Code::Short, problem).at("at the end")))
+            })
+        })
+        .await
     }
 
     pub(super) async fn lab(&self) -> RwLockReadGuard<'_, Lab> {

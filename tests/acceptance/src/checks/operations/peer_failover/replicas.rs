@@ -10,7 +10,7 @@ use carecord::state::{NodeEntry, UserEntry, read_text};
 use carecord_health::model::Record;
 use carecord_sdk::Error;
 use carecord_sdk::vault::{PeerAt, Vault};
-use tokio::time::{sleep, timeout};
+use carecord_wait::{holds, until};
 
 use super::{ALICE, CLIENT_HOST, KINDS};
 use crate::lab::Lab;
@@ -37,7 +37,7 @@ pub(super) async fn compare(
             count += 1;
         }
         for cid in erased.iter().filter(|_| name == ALICE) {
-            if timeout(SWEEP_TIMEOUT, until_deleted(&vaults, cid)).await.is_err() {
+            if until(SWEEP_TIMEOUT, || is_deleted(&vaults, cid)).await.is_err() {
                 wrong.push(format!("a vault has the erased content {cid}"));
             }
         }
@@ -45,10 +45,8 @@ pub(super) async fn compare(
     Ok(count)
 }
 
-async fn until_deleted(vaults: &[Vault; 2], cid: &str) {
-    while vaults[0].get(cid).await.is_ok() || vaults[1].get(cid).await.is_ok() {
-        sleep(Duration::from_secs(1)).await;
-    }
+async fn is_deleted(vaults: &[Vault; 2], cid: &str) -> Result<(), carecord_wait::Unmet<()>> {
+    holds(vaults[0].get(cid).await.is_err() && vaults[1].get(cid).await.is_err(), || ())
 }
 
 fn vaults(session: &Session, user: &UserEntry) -> Outcome<[Vault; 2]> {

@@ -3,13 +3,14 @@
 //! In `moves.txt`, a line that starts with `@` is one of the steps below.
 
 use std::collections::BTreeSet;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use carecord::error::Outcome;
 use carecord::session::{from_sdk, retry};
 use carecord::state::read_text;
 use carecord_health::ids::Id;
 use carecord_health::vocabulary::Purpose;
+use carecord_wait::{NotYet, holds, until};
 
 use super::probes::failed;
 use super::scenario::Scenario;
@@ -20,7 +21,6 @@ use crate::{Context, Finding, disk};
 
 const STEPS: &str = "tests/acceptance/src/checks/privacy/homes/moves.txt";
 const PATIENCE: Duration = Duration::from_secs(180);
-const POLL: Duration = Duration::from_secs(1);
 const FIRST_KILL: Duration = Duration::from_millis(30);
 /// Enough for several imports, and for several requests between vaults.
 const CHART_RECORDS: usize = 55;
@@ -99,17 +99,12 @@ async fn together(scenario: &Scenario, line: &str, expected: usize) -> Outcome<(
 
 /// `@stored ID NODE...`: waits until exactly these vaults have the ciphertext with this id, or key shares of the record with this id.
 async fn stored(scenario: &Scenario, line: &str) -> Outcome<()> {
-    let (words, begun) = (scenario.words(line)?, Instant::now());
-    loop {
-        let found = vaults_with(scenario, &words[0]);
-        match found {
-            Ok(nodes) if nodes == words[1..] => return Ok(()),
-            found if begun.elapsed() > PATIENCE => {
-                return Err(failed(format!("stored at {:?}", found?)));
-            }
-            _ => tokio::time::sleep(POLL).await,
-        }
-    }
+    let words = scenario.words(line)?;
+    until(PATIENCE, || async {
+        let nodes = vaults_with(scenario, &words[0]).map_err(NotYet)?;
+        holds(nodes == words[1..], || failed(format!("stored at {nodes:?}")))
+    })
+    .await
 }
 
 fn vaults_with(scenario: &Scenario, id: &str) -> Outcome<Vec<String>> {

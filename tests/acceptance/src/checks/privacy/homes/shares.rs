@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use bytes::Bytes;
 use carecord::error::Outcome;
 use carecord_proto::carecord::vault::Wrap;
+use carecord_wait::{NotYet, holds, until};
 use prost::Message;
 use rocksdb::{DB, IteratorMode, Options};
 
@@ -33,14 +34,13 @@ pub(super) fn rows(vault: &Path, record: &str) -> Outcome<Vec<(String, Wrap)>> {
 pub(super) async fn refreshed(scenario: &mut Scenario, line: &str) -> Outcome<()> {
     let (record, step) = line.split_once(" | ").ok_or_else(|| failed("no step"))?;
     let record = scenario.words(record)?.concat();
-    let (before, begun) = (at_all_vaults(scenario, &record)?, Instant::now());
+    let before = at_all_vaults(scenario, &record)?;
     scenario.play(step).await?;
-    while !at_all_vaults(scenario, &record).is_ok_and(|it| it.is_disjoint(&before)) {
-        if begun.elapsed() > PATIENCE {
-            return Err(failed("a vault still has a key share from before"));
-        }
-        tokio::time::sleep(Duration::from_secs(1)).await;
-    }
+    until(PATIENCE, || async {
+        let now = at_all_vaults(scenario, &record).map_err(NotYet)?;
+        holds(now.is_disjoint(&before), || failed("a vault still has a key share from before"))
+    })
+    .await?;
     if before.is_empty() { Err(failed("the record had no key shares")) } else { Ok(()) }
 }
 
