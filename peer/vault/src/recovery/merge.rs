@@ -371,7 +371,9 @@ impl<'a> Merge<'a> {
         let spare = row.spare.as_ref()?;
         let holder = self.holding.others.iter().find(|it| it.as_str() == spare.holder)?;
         let answer = self.answers.get(holder).and_then(Option::as_ref);
-        let is_delivered = answer.is_some_and(|it| !it.lacking.contains(&row.tag));
+        // An answer says nothing about a row that was written after the question.
+        let is_delivered = self.asked.rows.contains(&row.tag)
+            && answer.is_some_and(|it| !it.lacking.contains(&row.tag));
         let is_needed =
             self.holding.partner().is_some() || (!is_delivered && self.vault.is_live(row.stored()));
         is_needed.then(|| spare.clone())
