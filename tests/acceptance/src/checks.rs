@@ -119,7 +119,6 @@ const GROUPS: &[&[Check]] = &[
     osnadmin_cryptogen::CHECKS,
     books_lost::CHECKS,
     fuzz::CHECKS,
-    bench::CHECKS,
     growth::CHECKS,
     watch::CHECKS,
     hosts::CHECKS,

@@ -12,7 +12,7 @@ use carecord::state::{read_text, replace_file};
 use serde::{Deserialize, Serialize};
 
 use crate::provenance::Provenance;
-use crate::run::report::{Line, Report};
+use crate::run::report::{Cost, Line, Report};
 use crate::run::tally::Tally;
 use crate::run::{Tier, cores};
 use crate::suite::sources;
@@ -20,8 +20,7 @@ use crate::suite::sources;
 const BEGIN: &str = "<!-- `make acceptance` writes from here -->\n";
 const END: &str = "<!-- to here -->\n";
 
-/// The last whole run of the quick and of the full tier, and the runs that have the last result of some measurement.
-/// The newest run is the last.
+/// The last whole run of each tier.
 type Runs = Vec<Run>;
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -34,14 +33,14 @@ struct Run {
     seconds: f64,
     total: Tally,
     checks: Vec<Line>,
+    /// Later runs order their jobs by these, and reserve cores for them.
+    #[serde(default)]
+    costs: BTreeMap<String, Cost>,
 }
 
 /// Adds a run to the results, and rewrites the tables of `page`.
 pub(super) fn record(page: &Path, report: &Report) -> Outcome<()> {
-    let mut checks =
-        Vec::from_iter(report.checks.iter().map(|it| Line { details: None, ..it.clone() }));
-    // A measurement that this machine cannot make must not replace a real one.
-    checks.retain(|it| report.tier != Tier::Measure || it.verdict != "left out");
+    let checks = report.checks.iter().map(|line| Line { details: None, ..line.clone() }).collect();
     let run = Run {
         tier: report.tier,
         provenance: report.provenance.clone(),
@@ -50,27 +49,23 @@ pub(super) fn record(page: &Path, report: &Report) -> Outcome<()> {
         seconds: report.seconds,
         total: report.total.clone(),
         checks,
+        costs: report.job_costs.clone(),
     };
     add(page, run)
 }
 
-/// The seconds that each check took in the recorded run of the full tier.
-pub(super) fn durations() -> BTreeMap<String, f64> {
+/// What each test and check took in the recorded runs of the quick and the full tier.
+pub(super) fn costs() -> BTreeMap<String, Cost> {
     let runs = read(&sources().join("docs/status.json")).unwrap_or_default();
-    let full = runs.into_iter().filter(|run| run.tier == Tier::Full);
-    full.flat_map(|run| run.checks).map(|line| (line.name, line.seconds)).collect()
+    runs.into_iter().filter(|run| run.tier != Tier::Measure).flat_map(|run| run.costs).collect()
 }
 
 fn add(page: &Path, run: Run) -> Outcome<()> {
     let json = page.with_extension("json");
     let mut runs = read(&json)?;
-    for older in runs.iter_mut().filter(|it| it.tier == run.tier) {
-        older.checks.retain(|line| {
-            run.tier == Tier::Measure && run.checks.iter().all(|it| it.name != line.name)
-        });
-    }
+    runs.retain(|older| older.tier != run.tier);
     runs.push(run);
-    runs.retain(|it| !it.checks.is_empty());
+    runs.sort_by_key(|run| run.tier);
     let text = filled(&read_text(page)?, &runs).ok_or_else(|| {
         let cause = format!("the lines {} and {} are missing", BEGIN.trim(), END.trim());
         Failure::new(Code::File, cause).at(page.display())
@@ -116,6 +111,7 @@ mod tests {
             seconds: 61.0,
             total: Tally::default(),
             checks: vec![Line { name, verdict, figure, ..Line::default() }],
+            costs: BTreeMap::new(),
         }
     }
 
@@ -128,36 +124,20 @@ mod tests {
     }
 
     #[test]
-    fn a_measurement_replaces_its_own_row_and_nothing_else() {
+    fn a_run_replaces_that_of_its_own_tier_and_nothing_else() {
         let text = page_after([
-            run(Tier::Measure, "1", ["a", "ok", "superseded"]),
-            run(Tier::Measure, "1", ["b", "ok", "kept"]),
-            run(Tier::Measure, "1", ["a", "short", &format!("a|b\n{END}")]),
+            run(Tier::Measure, "1", ["superseded", "ok", ""]),
+            run(Tier::Quick, "2", ["c", "ok", ""]),
+            run(Tier::Full, "2", ["removed", "ok", ""]),
+            run(Tier::Full, "3", ["kept", "ok", ""]),
+            run(Tier::Measure, "4", ["a", "short", &format!("a|b\n{END}")]),
         ]);
         assert!(text.starts_with("method\n") && text.ends_with(&format!("{END}limits\n")));
-        assert!(text.contains("| met | kept | `1`, debug |"));
-        assert!(text.contains("| **missed** | a\\|b &lt;!-- to here --> "));
-        assert!(!text.contains("superseded"));
-    }
-
-    #[test]
-    fn a_result_of_another_commit_is_stale_and_a_missed_goal_stays_missed() {
-        let text = page_after([
-            run(Tier::Measure, "1", ["a", "ok", "fast"]),
-            run(Tier::Measure, "1", ["b", "short", "slow"]),
-            run(Tier::Quick, "1", ["c", "ok", ""]),
-            run(Tier::Full, "1", ["removed", "ok", ""]),
-            run(Tier::Full, "2", ["d", "ok", ""]),
-        ]);
-        for row in [
-            "| stale | fast |",
-            "| **missed**, stale | slow",
-            "| quick | stale |",
-            "| full | passed |",
-        ] {
-            assert!(text.contains(row), "{row}: {text}");
+        for part in ["| quick | passed |", "`2`, debug", "`kept`", "`3`, debug"] {
+            assert!(text.contains(part), "{part}: {text}");
         }
-        assert!(!text.contains("removed"));
+        assert!(text.contains("| **missed** | a\\|b &lt;!-- to here --> "));
+        assert!(!text.contains("superseded") && !text.contains("removed"));
     }
 
     #[test]

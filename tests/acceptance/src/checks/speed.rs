@@ -32,6 +32,40 @@ const IDLE: Goal = ("MiB idle", |it| it.idle_mib, AtMost(1.0));
 const LOADED: Goal = ("MiB under load", |it| it.loaded_mib, AtMost(1.0));
 const LATENCY: Goal = ("ms", |it| it.report.p50_ms, AtMost(0.6));
 
+/// A load that only today's program runs, and the bounds of its own figures.
+type Floor = (Load, &'static [Goal]);
+
+const WRITES_FLOOR: Floor = (
+    Load::Writes(512),
+    &[(
+        "of the limit set by signature verification",
+        |it| it.figure("share_of_limit"),
+        AtLeast(0.45),
+    )],
+);
+const LATENCY_FLOOR: Floor = (Load::Writes(1), &[("ms", |it| it.report.p50_ms, AtMost(20.0))]);
+const QUERIES_FLOOR: Floor = (Load::Queries, &[rate(8_000.0)]);
+const HEALTH_FLOOR: Floor = (
+    Load::HealthOnMain,
+    &[
+        rate(1_200.0),
+        (
+            "ms from consent to first read (p99)",
+            |it| it.figure("first_read_p99_ms"),
+            AtMost(1_000.0),
+        ),
+    ],
+);
+
+impl Bound {
+    fn admits(self, figure: f64) -> bool {
+        match self {
+            AtLeast(least) => figure >= least,
+            AtMost(most) => figure <= most,
+        }
+    }
+}
+
 const fn rate(least: f64) -> Goal {
     ("per second", |it| it.report.committed_per_second, AtLeast(least))
 }
@@ -40,39 +74,58 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "speed-writes",
         group: "speed",
-        goal: "With Fabric's standard calls, writes of 100 random bytes reach 1.4 times the throughput of 6a5fa75, with no more storage or memory",
+        goal: "With Fabric's standard calls, writes of 100 random bytes reach 1.4 times the throughput of 6a5fa75, with no more storage or memory. Carecord's own calls reach 0.45 of the limit set by signature verification",
         work: |it| {
             Box::pin(compare(
                 it,
                 BASELINE,
                 Load::StandardWrites,
                 vec![rate(1.4), STORED, IDLE, LOADED],
+                Some(WRITES_FLOOR),
             ))
         },
     },
     Check {
         name: "speed-health",
         group: "speed",
-        goal: "The health workload on home channels reaches 1.4 times the throughput of 6a5fa75, with no more storage or memory",
-        work: |it| Box::pin(compare(it, BASELINE, Load::Health, vec![rate(1.4), STORED, LOADED])),
+        goal: "The health workload on home channels reaches 1.4 times the throughput of 6a5fa75, with no more storage or memory. On the main channel it reaches 1,200 calls a second, and a first read follows consent within 1 s (p99)",
+        work: |it| {
+            Box::pin(compare(
+                it,
+                BASELINE,
+                Load::Health,
+                vec![rate(1.4), STORED, LOADED],
+                Some(HEALTH_FLOOR),
+            ))
+        },
     },
     Check {
         name: "speed-service",
         group: "speed",
         goal: "With Fabric's standard calls, writes through a chaincode service reach 1.3 times the throughput of 6a5fa75",
-        work: |it| Box::pin(compare(it, BASELINE, Load::ServiceWrites, vec![rate(1.3)])),
+        work: |it| Box::pin(compare(it, BASELINE, Load::ServiceWrites, vec![rate(1.3)], None)),
     },
     Check {
         name: "speed-evaluations",
         group: "speed",
-        goal: "Queries through a chaincode service reach 1.2 times the throughput of 6a5fa75",
-        work: |it| Box::pin(compare(it, BASELINE, Load::ServiceQueries, vec![rate(1.2)])),
+        goal: "Queries through a chaincode service reach 1.2 times the throughput of 6a5fa75. A built-in chaincode answers 8,000 a second out of 100,000 keys",
+        work: |it| {
+            Box::pin(compare(
+                it,
+                BASELINE,
+                Load::ServiceQueries,
+                vec![rate(1.2)],
+                Some(QUERIES_FLOOR),
+            ))
+        },
     },
     Check {
         name: "speed-latency",
         group: "speed",
-        goal: "With one transaction in flight, the median latency is at most 0.6 of that of 0.2.0",
-        work: |it| Box::pin(compare(it, PREVIOUS, Load::Writes(1), vec![LATENCY])),
+        goal: "With one transaction in flight, the median latency is at most 0.6 of that of 0.2.0, and under 20 ms",
+        work: |it| {
+            Box::pin(compare(it, PREVIOUS, Load::Writes(1), vec![LATENCY], Some(LATENCY_FLOOR)))
+        },
     },
     Check {
         name: "speed-overload",
@@ -99,6 +152,7 @@ async fn compare(
     baseline: &str,
     load: Load,
     goals: Vec<Goal>,
+    floor: Option<Floor>,
 ) -> Outcome<Finding> {
     let programs = [program_of(context, baseline).await?, context.binary.clone()];
     let mut rounds = [Vec::new(), Vec::new()];
@@ -107,7 +161,15 @@ async fn compare(
             rounds[side].push(Round::run(context, &programs[side], load).await?);
         }
     }
-    Ok(judge(context, &rounds, &goals))
+    let mut finding = judge(context, &rounds, &goals);
+    if let Some((load, bounds)) = floor {
+        let round = Round::run(context, &context.binary, load).await?;
+        for (unit, read, bound) in bounds {
+            finding.figure += &format!("; alone {:.2} {unit}", read(&round));
+            finding.ok &= bound.admits(read(&round));
+        }
+    }
+    Ok(finding)
 }
 
 async fn overload(context: &Context) -> Outcome<Finding> {
@@ -130,10 +192,7 @@ fn judge(context: &Context, rounds: &[Vec<Round>; 2], goals: &[Goal]) -> Finding
             median(rounds[0].iter().zip(&rounds[1]).map(|(old, new)| read(new) / read(old)));
         let [old, new] = rounds.each_ref().map(|side| median(side.iter().map(read)));
         figures.push(format!("{ratio:.2} ({new:.1} against {old:.1} {unit})"));
-        ok &= match *bound {
-            AtLeast(least) => ratio >= least,
-            AtMost(most) => ratio <= most,
-        };
+        ok &= bound.admits(ratio);
     }
     let finding = Finding::new(format!("{}; {errors} calls failed", figures.join("; ")), ok);
     context.scale_remark(finding.details(rounds), &format!("{} rounds", rounds[0].len()))

@@ -7,6 +7,7 @@ use carecord::error::{Failure, Outcome};
 use carecord::process::{End, Process};
 
 use super::catalog::Test;
+use super::cores::Meter;
 use super::tally::Tally;
 use super::{child, settings};
 use crate::program::{Program, Said};
@@ -18,6 +19,7 @@ const MARKER: &str = "CARECORD_JOB";
 const TEST_TIMEOUT: Duration = Duration::from_secs(20 * 60);
 const CHECK_TIMEOUT: Duration = Duration::from_secs(8 * 3_600);
 const KILL_TIMEOUT: Duration = Duration::from_secs(10);
+const METER_INTERVAL: Duration = Duration::from_secs(2);
 const LOG_FILE: &str = "output.log";
 
 #[derive(Default)]
@@ -30,6 +32,8 @@ pub(super) struct Job {
     /// Two jobs with a lock in common never run at the same time.
     pub(super) locks: Vec<String>,
     pub(super) is_alone: bool,
+    /// The share of the machine that it reserves while it runs, in cores.
+    pub(super) cores: f64,
     /// Jobs start in ascending order of this. One without it is left out.
     pub(super) rank: Option<i64>,
 }
@@ -38,6 +42,7 @@ pub(super) struct Finished {
     pub(super) tally: Tally,
     pub(super) finding: Option<Finding>,
     pub(super) took: Duration,
+    pub(super) cpu_seconds: f64,
     /// The file with the output of a job that has failed.
     pub(super) log: Option<PathBuf>,
     /// Whether a job that has failed passed when it was repeated alone. `None` if it was not repeated.
@@ -66,7 +71,15 @@ impl Job {
             CHECK_TIMEOUT
         };
         let begun = Instant::now();
-        let said = program.run(timeout).await.unwrap_or_else(|failure| Said {
+        let mut meter = Meter::default();
+        let mut running = Box::pin(program.run(timeout));
+        let ended = loop {
+            match tokio::time::timeout(METER_INTERVAL, &mut running).await {
+                Ok(ended) => break ended,
+                Err(_) => meter.look_at(scratch.processes().into_iter().map(Process::pid)),
+            }
+        };
+        let said = ended.unwrap_or_else(|failure| Said {
             out: String::new(),
             err: failure.to_string(),
             ok: false,
@@ -78,7 +91,14 @@ impl Job {
             None => Tally::of(&said).with_left_out(&result),
         };
         let log = (tally.failed > 0).then(|| scratch.keep(&said, finding.as_ref())).transpose()?;
-        Ok(Finished { tally, finding, took: said.took, log, passed_alone: None })
+        Ok(Finished {
+            tally,
+            finding,
+            took: said.took,
+            cpu_seconds: meter.seconds(),
+            log,
+            passed_alone: None,
+        })
     }
 }
 

@@ -18,6 +18,11 @@ pub(super) const SLOW_TESTS: [&str; 3] =
 /// The durations assumed for a slow or end-to-end test, and for a check that has none recorded.
 const SLOW_TEST_SECONDS: i64 = 20;
 const CHECK_SECONDS: i64 = 60;
+/// The cores that a job without a record reserves. Most tests spend about half of their time waiting for elections, timers and disks.
+const TEST_CORES: f64 = 0.5;
+const CHECK_CORES: f64 = 1.0;
+/// A network that waits still needs a core in time for its heartbeats.
+const CORES_MIN: f64 = 0.25;
 
 #[derive(Default)]
 pub(super) struct Plan {
@@ -131,7 +136,7 @@ impl Plan {
 
     /// Long jobs start first, so that no core is idle at the end. With a time budget short ones do, so that most jobs finish.
     fn arrange(&mut self, tiers: &Tiers, has_budget: bool) {
-        let recorded = status::durations();
+        let recorded = status::costs();
         for job in &mut self.jobs {
             let locks = tiers.locks.iter().filter(|(_, holders)| holders.contains(&job.id));
             job.locks = locks.map(|(name, _)| name.clone()).collect();
@@ -143,7 +148,10 @@ impl Plan {
                 }
                 Some(_) => 0,
             };
-            let seconds = recorded.get(&job.id).map_or(guess, |it| *it as i64);
+            let cost = recorded.get(&job.id);
+            let seconds = cost.map_or(guess, |cost| cost.seconds as i64);
+            let usual_cores = if job.test.is_some() { TEST_CORES } else { CHECK_CORES };
+            job.cores = cost.map_or(usual_cores, |cost| cost.cores.max(CORES_MIN));
             job.rank = match has_budget {
                 true if tiers.long_builds.contains(&job.id) => None,
                 // Only the very first job finds the machine idle without waiting for all others.

@@ -8,6 +8,7 @@ use carecord::state::replace_file;
 use serde::{Deserialize, Serialize};
 
 use super::Tier;
+use super::job::Finished;
 use super::plan::{Entry, Plan, TESTS};
 use super::schedule::Results;
 use super::settings::Settings;
@@ -16,6 +17,7 @@ use crate::provenance::Provenance;
 use crate::{Context, Finding};
 
 const REMARK_LINES_SHOWN: usize = 12;
+const MEASURED_MIN: Duration = Duration::from_secs(10);
 const PASSED_ALONE: &str = "    It passed when it was repeated alone. That is a defect too: look for a race in the product first.";
 const FAILED_ALONE: &str = "    It failed again when it was repeated alone.";
 const UNFINISHED: &str = "jobs that had not finished when the run ended";
@@ -38,6 +40,14 @@ pub(crate) struct Line {
     pub(crate) details: Option<serde_json::Value>,
 }
 
+/// What a test or check takes of the machine.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+pub(crate) struct Cost {
+    pub(crate) seconds: f64,
+    /// Its CPU time divided by its duration.
+    pub(crate) cores: f64,
+}
+
 /// Schema `carecord.acceptance/v1`.
 #[derive(Debug, Serialize)]
 pub(crate) struct Report {
@@ -54,6 +64,8 @@ pub(crate) struct Report {
     pub(crate) checks: Vec<Line>,
     /// The duration of every test and check.
     job_seconds: BTreeMap<String, f64>,
+    /// Of those that are long enough to be measured.
+    pub(crate) job_costs: BTreeMap<String, Cost>,
     /// The file with the output of each one that failed.
     logs: BTreeMap<String, String>,
     /// For each failed one that was repeated alone, whether it passed then. It counts as failed either way.
@@ -94,6 +106,7 @@ impl Report {
             left_out: counts[2],
             checks,
             job_seconds: finished().map(|(id, it)| (id, rounded(it.took))).collect(),
+            job_costs: finished().filter_map(|(id, job)| Some((id, cost_of(job)?))).collect(),
             logs: finished()
                 .filter_map(|(id, it)| Some((id, it.log.as_ref()?.display().to_string())))
                 .collect(),
@@ -207,6 +220,12 @@ fn finding(entry: &Entry, results: &Results) -> Finding {
     }
 }
 
+fn cost_of(job: &Finished) -> Option<Cost> {
+    let seconds = job.took.as_secs_f64();
+    let cores = (job.cpu_seconds / seconds * 100.0).round() / 100.0;
+    (job.took >= MEASURED_MIN).then_some(Cost { seconds: seconds.round(), cores })
+}
+
 fn rounded(duration: Duration) -> f64 {
     (duration.as_secs_f64() * 100.0).ceil() / 100.0
 }
@@ -221,7 +240,6 @@ pub(crate) fn duration_text(seconds: f64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::run::job::Finished;
 
     /// The verdict of an entry with two jobs, of which these have finished.
     fn verdict(group: &str, finished: &[[usize; 3]]) -> &'static str {
@@ -231,6 +249,7 @@ mod tests {
             tally: Tally::counted(*counts),
             finding: None,
             took: Duration::ZERO,
+            cpu_seconds: 0.0,
             log: None,
             passed_alone: None,
         };

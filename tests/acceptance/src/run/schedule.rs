@@ -19,6 +19,8 @@ use super::settings::Settings;
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(20);
 /// How often one more job may start on cores that are partly idle.
 const LOAD_INTERVAL: Duration = Duration::from_secs(3);
+/// A reservation is an average, so while the cores are idle they may be reserved this many times over.
+const IDLE_OVERBOOKING: f64 = 1.5;
 /// How much of a failed job's output is shown.
 const LOG_LINES_SHOWN: usize = 60;
 /// More failures than this have a common cause, which repeating them would not show.
@@ -48,7 +50,7 @@ pub(super) async fn run(jobs: &[Job], settings: &Settings, results: &mut Results
 
 async fn drain(jobs: &[Job], settings: &Settings, results: &mut Results) -> Outcome<()> {
     let (begun, context) = (Instant::now(), &settings.context);
-    let (mut queue, mut running) = (Queue::new(jobs), FuturesUnordered::new());
+    let (mut queue, mut running) = (Queue::new(jobs, settings.width), FuturesUnordered::new());
     let total = queue.waiting.len();
     let mut ticks = tokio::time::interval(PROGRESS_INTERVAL);
     let (mut usage, mut load_ticks) = (Usage::now(), tokio::time::interval(LOAD_INTERVAL));
@@ -57,11 +59,11 @@ async fn drain(jobs: &[Job], settings: &Settings, results: &mut Results) -> Outc
     load_ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let start = async |index: usize| (index, jobs[index].run(context, index).await);
     loop {
-        running.extend(std::iter::from_fn(|| queue.start_next(settings.width)).map(start));
+        running.extend(std::iter::from_fn(|| queue.start_next(settings.cores)).map(start));
         let text = tokio::select! {
             _ = load_ticks.tick() => {
                 if usage.had_spare_capacity() {
-                    running.extend(queue.start_next(settings.width_max).map(start));
+                    running.extend(queue.start_next(settings.cores * IDLE_OVERBOOKING).map(start));
                 }
                 None
             }
@@ -85,7 +87,7 @@ async fn drain(jobs: &[Job], settings: &Settings, results: &mut Results) -> Outc
 async fn repeat_failed(jobs: &[Job], settings: &Settings, results: &mut Results) -> Outcome<()> {
     let context = &settings.context;
     let failed = Vec::from_iter(results.iter_mut().filter(|(_, finished)| finished.log.is_some()));
-    let has_run_alone = jobs.len() == 1 || settings.width_max == 1;
+    let has_run_alone = jobs.len() == 1 || settings.width == 1;
     if context.tier != Tier::Full || has_run_alone || failed.len() > REPEATS_MAX {
         return Ok(());
     }
@@ -115,23 +117,29 @@ fn announcement(job: &Job, finished: &Finished) -> Option<String> {
 /// Decides which job may start next.
 struct Queue<'a> {
     jobs: &'a [Job],
+    width: usize,
     waiting: Vec<usize>,
     running: Vec<usize>,
 }
 
 impl<'a> Queue<'a> {
-    fn new(jobs: &'a [Job]) -> Self {
+    fn new(jobs: &'a [Job], width: usize) -> Self {
         let mut waiting = Vec::from_iter((0..jobs.len()).filter(|it| jobs[*it].rank.is_some()));
         waiting.sort_by_key(|it| jobs[*it].rank);
-        Self { jobs, waiting, running: Vec::new() }
+        Self { jobs, width, waiting, running: Vec::new() }
     }
 
-    /// With nothing running, any job may start. So the queue always empties.
-    fn start_next(&mut self, width: usize) -> Option<usize> {
-        if self.running.len() >= width {
+    /// The first job whose reservation still fits into `cores`. With nothing running, any job may start, so the queue always empties.
+    fn start_next(&mut self, cores: f64) -> Option<usize> {
+        if self.running.len() >= self.width {
             return None;
         }
-        let may_start = |job: &Job| !self.running.iter().any(|it| conflict(job, &self.jobs[*it]));
+        let running = Vec::from_iter(self.running.iter().map(|index| &self.jobs[*index]));
+        let reserved: f64 = running.iter().map(|job| job.cores).sum();
+        let may_start = |job: &Job| {
+            let fits = running.is_empty() || reserved + job.cores <= cores;
+            fits && !running.iter().any(|other| conflict(job, other))
+        };
         let position = self.waiting.iter().position(|it| may_start(&self.jobs[*it]))?;
         self.running.push(self.waiting.remove(position));
         self.running.last().copied()
@@ -163,12 +171,25 @@ mod tests {
             job(6),
             Job::default(),
         ];
-        let mut queue = Queue::new(&jobs);
+        let mut queue = Queue::new(&jobs, 2);
         let rounds = [(); 5].map(|()| {
-            let started = Vec::from_iter(std::iter::from_fn(|| queue.start_next(2)));
+            let started = Vec::from_iter(std::iter::from_fn(|| queue.start_next(2.0)));
             started.iter().for_each(|it| queue.finish(*it));
             started
         });
         assert_eq!(rounds, [vec![1, 4], vec![2, 0], vec![3], vec![5], vec![]]);
+    }
+
+    #[test]
+    fn a_job_starts_only_if_the_cores_that_it_needs_are_free() {
+        let jobs =
+            [3.0, 1.5, 1.0, 0.25, 0.25].map(|cores| Job { cores, rank: Some(0), ..Job::default() });
+        let mut queue = Queue::new(&jobs, 6);
+        let rounds = [(); 3].map(|()| {
+            let started = Vec::from_iter(std::iter::from_fn(|| queue.start_next(2.0)));
+            started.iter().for_each(|index| queue.finish(*index));
+            started
+        });
+        assert_eq!(rounds, [vec![0], vec![1, 3, 4], vec![2]]);
     }
 }

@@ -26,10 +26,6 @@ pub(super) const NOT_INHERITED: [&str; 9] = [
     "CARECORD_OUTPUT",
     "CARECORD_DIR",
 ];
-/// Most tests spend about half of their time waiting for elections, timers and disks.
-const TESTS_PER_CORE: usize = 2;
-/// A check's network uses CPU time even while it waits. On busy cores, more checks only add to that.
-const CHECKS_PER_CORE: usize = 1;
 /// Jobs that were all waiting can all become busy at once, and must then still meet their timeouts.
 const JOBS_PER_CORE_MAX: usize = 3;
 /// Checks that `GROUP` also selects under a second name: check, group.
@@ -46,10 +42,10 @@ const SECOND_GROUPS: [(&str, &str); 7] = [
 pub(super) struct Settings {
     pub(super) context: Context,
     pub(super) selection: Selection,
-    /// How many jobs run at once.
+    /// The most jobs that run at once.
     pub(super) width: usize,
-    /// How many may run at once while the cores are partly idle.
-    pub(super) width_max: usize,
+    /// The cores that jobs can reserve. `JOBS` lifts this limit.
+    pub(super) cores: f64,
     /// After this time the run ends, and reports the rest as left out.
     pub(super) budget: Option<Duration>,
     pub(super) report_file: PathBuf,
@@ -82,26 +78,22 @@ impl Settings {
         };
         let jobs = parsed("JOBS", "a whole number above 0")?.map(NonZeroUsize::get);
         let jobs = jobs.or_else(|| context.judges_speed().then_some(1));
-        let per_core = if tier == Tier::Quick { TESTS_PER_CORE } else { CHECKS_PER_CORE };
-        let [width, width_max] =
-            [per_core, JOBS_PER_CORE_MAX].map(|it| jobs.unwrap_or_else(|| it * cores::count()));
         let minutes: Option<u32> = parsed("MINUTES", "a whole number")?;
         Ok(Self {
             context,
             selection,
-            width,
-            width_max,
+            width: jobs.unwrap_or_else(|| JOBS_PER_CORE_MAX * cores::count()),
+            cores: if jobs.is_some() { f64::INFINITY } else { cores::count() as f64 },
             budget: minutes.map(|it| Duration::from_secs(60) * it),
             report_file,
             status_page: variable("CARECORD_STATUS").map(PathBuf::from),
         })
     }
 
-    /// The page that records this run. The quick and the full tier are recorded only as a whole, and measurements one by one.
+    /// The page that records this run. A tier is recorded only as a whole.
     pub(super) fn status_page(&self) -> Option<&Path> {
         let is_whole = self.selection.is_everything() && self.budget.is_none();
-        let counts = (is_whole || self.context.judges_speed()) && self.context.homes.is_none();
-        self.status_page.as_deref().filter(|_| counts)
+        self.status_page.as_deref().filter(|_| is_whole && self.context.homes.is_none())
     }
 }
 

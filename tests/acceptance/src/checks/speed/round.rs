@@ -23,6 +23,7 @@ const PATIENTS: usize = 1_000;
 /// Both sides make the same number of health calls, so that their storage can be compared.
 const HEALTH_CALLS: usize = 10_000;
 const KEYS: usize = 10_000;
+const BUILT_IN_KEYS: usize = 100_000;
 /// The time between two measurements of memory.
 const SAMPLE: Duration = Duration::from_secs(2);
 const MIB: f64 = (1 << 20) as f64;
@@ -31,7 +32,11 @@ const MIB: f64 = (1 << 20) as f64;
 pub(super) enum Load {
     /// By so many callers, who retry at once after a refusal.
     Writes(usize),
+    /// To a built-in chaincode.
+    Queries,
     Health,
+    /// On two organisations without home channels.
+    HealthOnMain,
     /// This and the next two use Fabric's standard calls, from a connection profile.
     StandardWrites,
     ServiceWrites,
@@ -58,7 +63,44 @@ pub(super) struct Round {
     pub(super) loaded_mib: f64,
 }
 
+impl Report {
+    fn count(&self, name: &str) -> u64 {
+        self.details.get(name).and_then(Value::as_u64).unwrap_or_default()
+    }
+
+    /// A rate means nothing unless the ledger has what the client has counted, and the nodes have synced it.
+    fn check_counts(&self, load: Load, new_in_chain: u64) -> Outcome<()> {
+        let committed = self.count("committed");
+        let syncs = self.details.get("fsyncs").and_then(Value::as_object);
+        let has_synced = syncs.into_iter().flatten().any(|(_, count)| count.as_u64() > Some(0));
+        let is_sound = match load {
+            Load::Writes(_) => has_synced && committed > 0 && new_in_chain == committed,
+            Load::HealthOnMain => {
+                let told = self.count("told");
+                has_synced
+                    && self.errors == 0
+                    && [self.count("transactions"), self.count("audit_entries")] == [told; 2]
+                    && self.count("refused") * 11 > committed
+                    && self.count("first_reads") > 0
+            }
+            _ => true,
+        };
+        if is_sound {
+            return Ok(());
+        }
+        let details = Value::Object(self.details.clone());
+        let cause =
+            format!("the chain has {new_in_chain} new transactions, and bench reports {details}");
+        Err(Failure::new(Code::Short, cause))
+    }
+}
+
 impl Round {
+    /// A further figure of the report. One that is missing meets no bound.
+    pub(super) fn figure(&self, name: &str) -> f64 {
+        self.report.details.get(name).and_then(Value::as_f64).unwrap_or(f64::NAN)
+    }
+
     /// `program` runs the nodes. It also runs the health workload, whose client is a part of the product. For the other loads
     /// both sides get today's client.
     pub(super) async fn run(context: &Context, program: &Path, load: Load) -> Outcome<Self> {
@@ -74,6 +116,10 @@ impl Round {
             }
             _ => None,
         };
+        let valid_before = match load {
+            Load::Writes(_) => bench::valid_in_chain(&nodes, context).await?,
+            _ => 0,
+        };
         tokio::time::sleep(SAMPLE).await;
         let (idle, mut loaded) = (nodes.pss_bytes()?, 0);
         let mut running = Box::pin(load.apply(context, &client));
@@ -87,6 +133,10 @@ impl Round {
             Load::Health => health_calls(context) as u64,
             _ => bench::valid_in_chain(&nodes, context).await?,
         };
+        if program == context.binary {
+            nodes.agreed().await?;
+            report.check_counts(load, transactions - valid_before)?;
+        }
         nodes.run(&["network", "down"], PATIENCE).await?;
         let bytes: u64 =
             nodes.nodes().iter().map(|it| carecord::bench::stored_bytes(&it.data_dir)).sum();
@@ -104,7 +154,7 @@ impl Load {
     async fn apply(self, context: &Context, client: &Trial) -> Outcome<Report> {
         let line = format!("bench {} -o json --quiet", self.options(context));
         let mut command = client.carecord(&Vec::from_iter(line.split(' ')));
-        if !matches!(self, Self::Writes(_) | Self::Health) {
+        if matches!(self, Self::StandardWrites | Self::ServiceWrites | Self::ServiceQueries) {
             let own = client.dir().join("organizations/peerOrganizations/hospital-a.carecord.test");
             command = command
                 .args(["--channel", CHANNEL, "--profile"])
@@ -130,6 +180,15 @@ impl Load {
             Self::ServiceQueries => format!(
                 "evaluate --seconds {SECONDS} --in-flight 64 --keys {} --chaincode assets --function Read --write-function Create",
                 context.scaled(KEYS, 100)
+            ),
+            Self::Queries => format!(
+                "evaluate --seconds {SECONDS} --in-flight 64 --keys {}",
+                context.scaled(BUILT_IN_KEYS, 1_000)
+            ),
+            Self::HealthOnMain => format!(
+                "health --in-flight 160 --patients {} --seconds {}",
+                context.scaled(PATIENTS, 50),
+                context.scaled(3 * SECONDS, 5)
             ),
             Self::Health => format!(
                 "health --in-flight 160 --patients {} --calls {}",
