@@ -226,7 +226,7 @@ mod tests {
             [Tier::Full; 3]
         );
         assert_eq!(
-            [tier(None, Some("speed")), tier(Some("demo,bench-submit"), None)],
+            [tier(None, Some("speed")), tier(Some("demo,speed-writes"), None)],
             [Tier::Measure; 2]
         );
     }
