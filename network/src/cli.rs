@@ -213,7 +213,6 @@ pub fn main() -> ExitCode {
     }
     let matches = usage::parse(command, &line);
     let host = matches.as_ref().ok().and_then(host::Host::of);
-    let named_dir = matches.as_ref().ok().and_then(usage::hints::named_directory);
     let permitted = matches.as_ref().map_or(Ok(()), |matches| {
         crate::base::ownership::check(matches).and_then(|()| irreversible::confirm(matches))
     });
@@ -242,10 +241,8 @@ pub fn main() -> ExitCode {
             tracing::info!("the node has ended, as it was told to");
             ExitCode::SUCCESS
         }
-        Err(mut failure) => {
-            if let Some(dir) = named_dir {
-                failure = usage::hints::for_directory(failure, &command(), &dir);
-            }
+        Err(failure) => {
+            let failure = usage::hints::complete(failure, command, &line);
             tracing::error!(code = failure.code(), "the node cannot go on");
             match logging::format() {
                 Some(logging::Format::Json) => Output::new(Format::Json, true).failure(&failure),

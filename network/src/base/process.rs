@@ -124,6 +124,8 @@ impl Process {
             End::AtOnce => rustix::process::Signal::KILL,
         };
         self.signal(signal);
+        // A paused process would not see the request.
+        self.thaw();
     }
 
     /// Lets it do nothing, hear nothing and say nothing until it is thawed: to others it is cut off.

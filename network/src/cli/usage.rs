@@ -24,6 +24,7 @@ pub(super) fn parse(root: fn() -> Command, line: &[OsString]) -> Result<ArgMatch
     }
     drop_hidden_suggestions(&mut error, command);
     if let Some(tip) = tips::tip(&error, command, line) {
+        let tip = hints::for_line(&tip, root, line);
         // A similar name would only mislead.
         error.remove(ContextKind::SuggestedArg);
         error.remove(ContextKind::SuggestedSubcommand);
@@ -169,6 +170,9 @@ mod tests {
             ("carecord visit profile --rate 0.60 --as a", "minor units"),
             ("carecord identity register tom --as a", "leave --as out"),
             ("carecord record list", "identity list"),
+            ("carecord record list --dir=net", "identity list --dir net`"),
+            ("carecord network stop --dir net", "network down --dir net`"),
+            ("carecord network remove src", "with --dir"),
         ] {
             let said = parsed(line).unwrap_err().to_string();
             assert!(said.contains(remedy), "{said}");

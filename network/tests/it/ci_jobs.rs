@@ -192,9 +192,8 @@ fn of_two_jobs_on_the_same_ports_each_has_all_its_nodes_or_names_the_address() {
 #[test]
 fn commands_on_one_directory_take_turns() {
     let network = small_network(two_ports());
-    network.run("network init --topology topology.toml");
     let outcomes = std::thread::scope(|scope| {
-        let starts = [(); 3].map(|()| scope.spawn(|| network.attempt("network up --detach")));
+        let starts = [(); 3].map(|()| scope.spawn(|| network.attempt(&format!("{UP} --detach"))));
         starts.map(|start| start.join().unwrap())
     });
     let refusals = Vec::from_iter(outcomes.into_iter().filter_map(Result::err));
@@ -210,6 +209,24 @@ fn commands_on_one_directory_take_turns() {
     assert_eq!(network.run("network remove")["stopped"], 2);
     assert!(start.wait().unwrap().success());
     assert_all_end(&network);
+}
+
+#[test]
+fn a_removal_waits_for_a_creation_and_ends_paused_nodes() {
+    let network = small_network(two_ports());
+    let dir = Path::new(network.dir());
+    let mut init = command(&network, "network init --topology topology.toml").spawn().unwrap();
+    while !dir.join("organizations").exists() && init.try_wait().unwrap().is_none() {
+        std::thread::yield_now();
+    }
+    network.run("network remove");
+    assert!(init.wait().unwrap().success() && !dir.exists());
+
+    network.run(&format!("{UP} --detach"));
+    processes(&network).into_iter().for_each(Process::freeze);
+    network.run("network down");
+    let log = fs::read_to_string(dir.join("logs/north.log")).unwrap();
+    assert!(log.contains("the node was told to end"), "it was not killed: {log}");
 }
 
 #[test]

@@ -92,7 +92,7 @@ fn who_cannot_be_renewed_keeps_nobody_else_from_new_certificates() {
             format!("\n  {orderer}: CR-CRT-003: orderer3 has no vote on channel care (down)");
         assert!(said.contains(&line), "{said}");
     }
-    assert!(said.contains("renew --node orderer1 --node orderer2 --node orderer3`"), "{said}");
+    assert!(said.contains("renew --node orderer1 --node orderer2 --node orderer3 --dir"), "{said}");
     json(&["network", "up", "--dir", dir, "--detach"]);
     json(&["tx", "submit", "--dir", dir, "--as", "client-a", "bench", "put", "k", "v"]);
 

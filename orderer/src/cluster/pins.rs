@@ -221,4 +221,13 @@ mod tests {
         folder.write(FILE, b"{").unwrap();
         assert!(Pins::open(&folder).unwrap_err().to_string().contains("pins.json"));
     }
+
+    #[test]
+    fn a_late_write_does_not_bring_a_deleted_directory_back() {
+        let dir = tempfile::tempdir().unwrap();
+        let folder = folder(&dir);
+        std::fs::remove_dir_all(dir.path()).unwrap();
+        folder.write(FILE, b"{}").unwrap_err();
+        assert!(!dir.path().exists());
+    }
 }

@@ -208,24 +208,26 @@ impl Up {
             true => Topology::test_network()?,
             false => Topology::load(self.topology.as_deref())?,
         };
-        if dir.has_network() {
-            host::refused(&dir.read()?, "omit --topology and --demo to start it")?;
-            let made_from = crate::state::read_text(&dir.topology())?;
-            if text != made_from {
-                return Err(Failure::new(
-                    Code::OldFolder,
-                    "the directory holds a network created from another topology",
-                )
-                .at(dir.root().display())
-                .hint(
-                    "omit --topology or --demo to start it, or choose another directory with --dir",
-                ));
+        if !dir.has_network() {
+            match bringup::init(dir, &topology, &text, output) {
+                Ok(file) => {
+                    let root = dir.root().display();
+                    output.note(&format!("{} is a new network in {root}", file.name));
+                    return Ok(());
+                }
+                // Another command has created it meanwhile.
+                Err(_) if dir.has_network() => {}
+                Err(failure) => return Err(failure),
             }
-        } else {
-            let file = bringup::init(dir, &topology, &text, output)?;
-            output.note(&format!("{} is a new network in {}", file.name, dir.root().display()));
         }
-        Ok(())
+        host::refused(&dir.read()?, "omit --topology and --demo to start it")?;
+        if text == crate::state::read_text(&dir.topology())? {
+            return Ok(());
+        }
+        let cause = "the directory holds a network created from another topology";
+        Err(Failure::new(Code::OldFolder, cause)
+            .at(dir.root().display())
+            .hint("omit --topology or --demo to start it, or choose another directory with --dir"))
     }
 }
 

@@ -1,10 +1,9 @@
-//! Makes the commands in a failure's hint act on the directory that the user has named.
+//! Makes the commands in hints and tips act on the directory that the user has named.
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
-use clap::parser::ValueSource;
-use clap::{ArgMatches, Command};
+use clap::Command;
 
 use super::addressed;
 use crate::error::Failure;
@@ -12,38 +11,49 @@ use crate::output::shell_word;
 use crate::state::NetworkDir;
 
 /// The value of `--dir`. One that comes from the environment or the default also applies to the next command.
-pub(in crate::cli) fn named_directory(mut matches: &ArgMatches) -> Option<PathBuf> {
-    let mut named = None;
-    while let Some((_, below)) = matches.subcommand() {
-        if let Ok(Some(dir)) = below.try_get_one::<PathBuf>("dir")
-            && below.value_source("dir") == Some(ValueSource::CommandLine)
-        {
-            named = Some(dir.clone());
+fn named_directory(line: &[OsString]) -> Option<PathBuf> {
+    let mut words = line.iter().take_while(|word| *word != "--");
+    while let Some(word) = words.next() {
+        if word == "--dir" {
+            return words.next().map(PathBuf::from);
         }
-        matches = below;
+        if let Some(dir) = word.to_str().and_then(|word| word.strip_prefix("--dir=")) {
+            return Some(dir.into());
+        }
     }
-    named
+    None
+}
+
+pub(in crate::cli) fn complete(
+    failure: Failure,
+    root: fn() -> Command,
+    line: &[OsString],
+) -> Failure {
+    let hint = failure.what_to_do();
+    let completed = for_line(&hint, root, line);
+    if completed == hint { failure } else { failure.hint(completed) }
 }
 
 /// A host's hints stay as they are, because many of them name commands for other hosts.
-pub(in crate::cli) fn for_directory(failure: Failure, root: &Command, dir: &Path) -> Failure {
-    let hint = failure.what_to_do();
-    let completed = with_directory(&hint, root, dir);
-    let is_host = NetworkDir::new(dir).and_then(|dir| dir.read()).is_ok_and(|file| file.is_host());
-    if is_host || completed == hint { failure } else { failure.hint(completed) }
+pub(super) fn for_line(hint: &str, root: fn() -> Command, line: &[OsString]) -> String {
+    let is_host = |dir: &PathBuf| {
+        NetworkDir::new(dir).and_then(|dir| dir.read()).is_ok_and(|file| file.is_host())
+    };
+    match named_directory(line).filter(|dir| !is_host(dir)) {
+        Some(dir) => with_directory(hint, &root(), &dir),
+        None => hint.to_owned(),
+    }
 }
 
-/// Adds `--dir` to each command in backticks that takes it. A hint that speaks of `--dir` itself is about another directory.
+/// Adds `--dir` to each command in backticks that takes it.
 fn with_directory(hint: &str, root: &Command, dir: &Path) -> String {
-    if hint.contains("--dir") {
-        return hint.to_owned();
-    }
     let mut parts = Vec::from_iter(hint.split('`').map(str::to_owned));
     for quoted in parts.iter_mut().skip(1).step_by(2) {
         let line = Vec::from_iter(quoted.split(' ').map(OsString::from));
         let (command, _) = addressed(root, &line);
         let takes_it = command.get_arguments().any(|argument| argument.get_long() == Some("dir"));
-        if quoted.starts_with("carecord ") && takes_it && !quoted.contains(['|', '>']) {
+        let is_complete = quoted.contains("--dir") || quoted.contains(['|', '>']);
+        if quoted.starts_with("carecord ") && takes_it && !is_complete {
             *quoted = format!("{quoted} --dir {}", shell_word(dir));
         }
     }
@@ -65,7 +75,7 @@ mod tests {
         for hint in [
             "`carecord explain CR-NET-010` says what to do",
             "set `listen`, and see `network status`",
-            "start it with `carecord network up`, or choose another directory with --dir",
+            "start it with `carecord network up --dir other`",
         ] {
             assert_eq!(completed(hint), hint);
         }

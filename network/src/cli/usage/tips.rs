@@ -133,6 +133,9 @@ fn for_extra_value(word: &str, command: &Command) -> String {
     if takes_file && Path::new(word).exists() {
         return "this command takes one file, so run it once for each".to_owned();
     }
+    if has_option(command, "dir") && Path::new(word).is_dir() {
+        return "name the network's directory with --dir".to_owned();
+    }
     "a value needs its option before it, and quotes around it if it has spaces".to_owned()
 }
 

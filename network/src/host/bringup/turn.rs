@@ -2,6 +2,7 @@
 
 use std::fs::{File, TryLockError};
 use std::io::ErrorKind;
+use std::path::Path;
 
 use carecord_wait::{Deadline, NotYet, until};
 
@@ -20,26 +21,32 @@ pub(crate) struct Turn {
 
 /// Waits for the command that has the turn. The network may have changed or gone by then, so callers read it afterwards.
 pub(crate) async fn take_turn(dir: &NetworkDir, output: Output) -> Outcome<Turn> {
+    // A command that creates the network holds this lock instead, until there are nodes.
+    drop(lock(&dir.root().join(super::unfinished::MARKER), output).await?);
     // Scheduled backups lock the directory itself.
-    let path = dir.root().join("nodes");
-    let lock = match File::open(&path) {
-        Ok(lock) => lock,
+    Ok(Turn { _lock: lock(&dir.root().join("nodes"), output).await? })
+}
+
+/// `None` if there is nothing at `path`.
+async fn lock(path: &Path, output: Output) -> Outcome<Option<File>> {
+    let file = match File::open(path) {
+        Ok(file) => file,
         Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) => {
-            return Ok(Turn { _lock: None });
+            return Ok(None);
         }
-        Err(error) => return Err(Failure::file(&path, &error)),
+        Err(error) => return Err(Failure::file(path, &error)),
     };
     let mut has_told = false;
-    let mut try_lock = || match lock.try_lock() {
+    let mut try_lock = || match file.try_lock() {
         Err(TryLockError::WouldBlock) => {
             if !std::mem::replace(&mut has_told, true) {
                 output.note(WAITING);
             }
             Err(NotYet(Failure::new(Code::Waiting, WAITING)))
         }
-        locked => Ok(locked.map_err(|error| Failure::file(&path, &error.into()))?),
+        locked => Ok(locked.map_err(|error| Failure::file(path, &error.into()))?),
     };
     // The lock is polled, so that Ctrl-C ends the wait.
     until(Deadline::NEVER, || std::future::ready(try_lock())).await?;
-    Ok(Turn { _lock: Some(lock) })
+    Ok(Some(file))
 }

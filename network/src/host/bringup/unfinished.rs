@@ -8,7 +8,7 @@ use crate::error::{Failure, Outcome};
 use crate::host::backup;
 use crate::state::NetworkDir;
 
-const MARKER: &str = "unfinished";
+pub(super) const MARKER: &str = "unfinished";
 /// A volume of its own has this from the start.
 const LOST_AND_FOUND: &str = "lost+found";
 /// What a set-up, an import or a restore writes before `network.json`, apart from the topology.
@@ -117,7 +117,7 @@ pub(crate) fn refuse_old_folder(dir: &NetworkDir) -> Outcome<()> {
             .hint("start it with `carecord network up` without --topology, or choose another directory with --dir")
     } else {
         Failure::new(Code::OldFolder, "the directory is not empty and holds no network")
-            .hint("choose another directory with --dir")
+            .hint("choose another directory with --dir. If this is the rest of a network that was deleted while it ran, delete it again")
     };
     Err(failure.at(root.display()))
 }
