@@ -91,11 +91,16 @@ fn a_start_that_is_interrupted_at_any_moment_can_be_repeated_and_stopped() {
         let signal = [Signal::TERM, Signal::HUP, Signal::KILL][round % 3];
         let is_detached = round % 2 == 0;
         let line = if is_detached { format!("{UP} --detach") } else { UP.to_owned() };
-        let mut first = command(&network, &line).spawn().unwrap();
+        // Under nohup, the command would inherit that SIGHUP is ignored, and never end.
+        let mut first = network.program("env");
+        first.args(["--default-signal=HUP", PROGRAM]).args(line.split(' '));
+        let mut first = first.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
         // The first steps are the shortest, so early moments are drawn more often.
         let moment = whole_start.mul_f64(rng.random::<f64>().powi(2));
         println!("{line}: {signal:?} after {moment:?}");
         std::thread::sleep(moment);
+        let started = format!("/proc/{}/comm", first.id());
+        carecord_wait::eventually_blocking(|| fs::read_to_string(&started).unwrap() != "env\n");
         kill_process(Pid::from_child(&first), signal).unwrap();
         let had_finished = first.wait().unwrap().success() && is_detached;
         if !is_detached && signal != Signal::KILL {

@@ -126,7 +126,8 @@ async fn one(contract: &Contract, call: &Call) -> Result<Bytes, Error> {
     let transaction = proposal.endorse().await?;
     let result = transaction.result().clone();
     transaction.submit().await?.wait_valid().await?;
-    if call.function == "identity:RegisterCustodian" {
+    // With home channels, the name has a prefix.
+    if call.function.ends_with("identity:RegisterCustodian") {
         await_real_vault_key(contract, &call.who.caller.msp_id).await?;
     }
     Ok(result)
