@@ -18,8 +18,9 @@ use world::{Ward, now, random_id};
 
 const MEMBERS: [&str; 3] = ["WardMSP", "ClinicMSP", "LabMSP"];
 const MIB: u64 = 1 << 20;
-/// Of client and vaults together, while the content goes through them.
-const MEMORY_MAX_MIB: u64 = 64;
+/// Of client and vaults together, while the content goes through them. The total would mostly count the program's own code, of which
+/// the kernel maps more or less, depending on its page cache.
+const GROWTH_MAX_MIB: u64 = 32;
 
 /// A content that is computed, not stored: a pattern again and again, of a length that fits no chunk or segment.
 struct Computed {
@@ -110,12 +111,9 @@ async fn a_large_content_goes_out_and_comes_back_in_little_memory() {
         vault.sdk(&author).await.get_part(from, 0..length, &key, binding, same).await.unwrap();
         assert_eq!(expected.at, length);
     }
-    let peak = memory_kib("VmHWM") / 1024;
-    println!(
-        "{mib} MiB sealed, stored three times, read twice: {peak} MiB of memory, {} before",
-        before / 1024
-    );
-    assert!(peak < MEMORY_MAX_MIB, "{peak} MiB of memory");
+    let growth = memory_kib("VmHWM").saturating_sub(before) / 1024;
+    println!("{mib} MiB sealed, stored three times, read twice: {growth} MiB more memory");
+    assert!(growth < GROWTH_MAX_MIB, "{growth} MiB more memory");
 }
 
 fn memory_kib(what: &str) -> u64 {
