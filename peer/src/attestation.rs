@@ -23,6 +23,7 @@ use carecord_proto::{
 use prost::Message;
 use tonic::{Request, Response, Status};
 
+use crate::handlers::Handlers;
 use crate::{
     acl,
     channel::Channel,
@@ -39,24 +40,14 @@ const MAX_REQUEST_BYTES: usize = 64 << 10;
 /// The version of statements.
 const VERSION: u32 = 1;
 
-/// The gRPC service.
-#[derive(Clone, Debug)]
-pub(crate) struct AttestationService {
-    peer: Arc<Peer>,
-}
-
-// === impl AttestationService ===
-
-impl AttestationService {
-    /// The service with its message limits.
-    pub(crate) fn server(peer: Arc<Peer>) -> attestation_server::AttestationServer<Self> {
-        attestation_server::AttestationServer::new(Self { peer })
-            .max_decoding_message_size(MAX_REQUEST_BYTES)
-    }
+/// The service with its message limits.
+pub(crate) fn server(handlers: Handlers) -> attestation_server::AttestationServer<Handlers> {
+    attestation_server::AttestationServer::new(handlers)
+        .max_decoding_message_size(MAX_REQUEST_BYTES)
 }
 
 #[tonic::async_trait]
-impl attestation_server::Attestation for AttestationService {
+impl attestation_server::Attestation for Handlers {
     async fn attest(
         &self,
         request: Request<SignedRequest>,

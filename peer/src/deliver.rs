@@ -7,16 +7,15 @@ mod filtered;
 mod private;
 mod stream;
 
-use std::{pin::Pin, sync::Arc};
+use std::pin::Pin;
 
 use carecord_channel::readers::ReadPath;
-use carecord_comm::ahead::Budget;
 use carecord_comm::protos::deliver_server;
 use carecord_proto::{common::Envelope, protos::DeliverResponse};
 use tokio_stream::Stream;
 use tonic::{Request, Response, Status, Streaming};
 
-use crate::peer::Peer;
+use crate::handlers::Handlers;
 use stream::deliver;
 
 /// What a stream carries.
@@ -30,27 +29,11 @@ pub(crate) enum Content {
     WithPrivateData,
 }
 
-/// The gRPC service.
-#[derive(Clone, Debug)]
-pub(crate) struct DeliverService {
-    pub(crate) peer: Arc<Peer>,
-    budget: Arc<Budget>,
-}
-
 /// What a call of the service gives.
 type Responses = Pin<Box<dyn Stream<Item = Result<DeliverResponse, Status>> + Send>>;
 
-// === impl DeliverService ===
-
-impl DeliverService {
-    /// The service with a budget of its own for what its streams read ahead.
-    pub(crate) fn new(peer: Arc<Peer>) -> Self {
-        Self { peer, budget: Arc::default() }
-    }
-}
-
 #[tonic::async_trait]
-impl deliver_server::Deliver for DeliverService {
+impl deliver_server::Deliver for Handlers {
     type DeliverStream = Responses;
     type DeliverFilteredStream = Responses;
     type DeliverWithPrivateDataStream = Responses;

@@ -22,18 +22,13 @@ use carecord_proto::discovery::{
 };
 use tonic::{Request, Status};
 
+use crate::handlers::Handlers;
 use crate::{acl, channel::Channel, peer::Peer, readers};
 
 /// Calls of the service at once.
 pub(crate) const MAX_CALLS: usize = 64;
 /// The largest request: an identity, and what many calls would touch.
 const MAX_REQUEST_BYTES: usize = 1 << 20;
-
-/// The gRPC service.
-#[derive(Clone, Debug)]
-pub(crate) struct DiscoveryService {
-    peer: Arc<Peer>,
-}
 
 /// Why a query has no answer.
 #[derive(Debug, PartialEq, Eq)]
@@ -44,18 +39,13 @@ struct Refused {
     cause: Option<String>,
 }
 
-// === impl DiscoveryService ===
-
-impl DiscoveryService {
-    /// The service with its message limits.
-    pub(crate) fn server(peer: Arc<Peer>) -> discovery_server::DiscoveryServer<Self> {
-        discovery_server::DiscoveryServer::new(Self { peer })
-            .max_decoding_message_size(MAX_REQUEST_BYTES)
-    }
+/// The service with its message limits.
+pub(crate) fn server(handlers: Handlers) -> discovery_server::DiscoveryServer<Handlers> {
+    discovery_server::DiscoveryServer::new(handlers).max_decoding_message_size(MAX_REQUEST_BYTES)
 }
 
 #[tonic::async_trait]
-impl discovery_server::Discovery for DiscoveryService {
+impl discovery_server::Discovery for Handlers {
     async fn discover(
         &self,
         request: Request<SignedRequest>,

@@ -19,6 +19,7 @@ use futures::TryFutureExt;
 use tokio::sync::{Semaphore, watch};
 use tonic::{Request, Status};
 
+use crate::handlers::Handlers;
 use crate::{
     chaincode::{Executor, Offload, is_system},
     channel::Channel,
@@ -48,16 +49,8 @@ pub(crate) struct Refusal {
     pub(crate) is_final: bool,
 }
 
-/// The gRPC service.
-#[derive(Clone, Debug)]
-pub(crate) struct EndorserService {
-    pub(crate) peer: Arc<Peer>,
-}
-
-// === impl EndorserService ===
-
 #[tonic::async_trait]
-impl endorser_server::Endorser for EndorserService {
+impl endorser_server::Endorser for Handlers {
     async fn process_proposal(
         &self,
         request: Request<SignedProposal>,

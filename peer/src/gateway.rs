@@ -16,7 +16,7 @@ mod plan;
 mod reserved;
 mod submit;
 
-use std::{future::Future, pin::Pin, sync::Arc, time::Instant};
+use std::{future::Future, pin::Pin, time::Instant};
 
 use carecord_comm::{
     AWAIT_COMMIT, VALID_IN_BLOCK, deadline, gateway::gateway_server, peer_connection, with_details,
@@ -29,24 +29,16 @@ use carecord_proto::gateway::{
 use tokio_stream::Stream;
 use tonic::{Code, Request, Response, Status};
 
-use crate::peer::Peer;
+use crate::handlers::Handlers;
 
 pub(crate) use layouts::{no_metadata, ways};
 pub(crate) use reserved::reservations;
 
-/// The gRPC service.
-#[derive(Clone, Debug)]
-pub(crate) struct GatewayService {
-    pub(crate) peer: Arc<Peer>,
-}
-
 /// A stream of chaincode events.
 type Events = Pin<Box<dyn Stream<Item = Result<ChaincodeEventsResponse, Status>> + Send>>;
 
-// === impl GatewayService ===
-
 #[tonic::async_trait]
-impl gateway_server::Gateway for GatewayService {
+impl gateway_server::Gateway for Handlers {
     type ChaincodeEventsStream = Events;
 
     async fn evaluate(

@@ -37,6 +37,7 @@ mod error;
 mod events;
 mod freshness;
 mod gateway;
+mod handlers;
 mod homes;
 mod membership;
 mod orderers;

@@ -19,7 +19,7 @@ use crate::{channel::Channel, clock, peer::Peer, remote::RemotePeer};
 
 pub(crate) use introduction::introduce;
 pub(crate) use member::Member;
-pub(crate) use service::{MAX_CALLS, MembershipService};
+pub(crate) use service::{MAX_CALLS, server};
 
 /// How long the others' answers are not asked for again.
 const FRESH: Duration = Duration::from_secs(1);

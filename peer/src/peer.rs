@@ -28,23 +28,21 @@ use tonic::{
 };
 
 use crate::{
-    Application, Error, PeerConfig,
-    attestation::AttestationService,
+    Application, Error, PeerConfig, attestation,
     chaincode::{Builders, Own, Packages, Services, follow_rebuilds},
     channel::Channel,
     config::{MAX_SERVICE_CALLS, MAX_SIMULATION_THREADS},
     credentials::Credentials,
-    deliver::DeliverService,
-    discovery::DiscoveryService,
-    endorser::{EndorserService, Paces},
+    discovery,
+    endorser::Paces,
     freshness,
-    gateway::GatewayService,
-    membership::{Membership, MembershipService},
+    handlers::Handlers,
+    membership::{self, Membership},
     orderers::Orderers,
-    privdata::{self, PrivateDataService, Pushers},
+    privdata::{self, Pushers},
     puller, readiness,
     remote::{RemotePeers, tls_roots},
-    snapshot::{self, Joining, SnapshotService, Snapshots},
+    snapshot::{self, Joining, Snapshots},
 };
 
 /// The folder of chaincode packages.
@@ -154,21 +152,21 @@ impl Peer {
         self: &Arc<Self>,
         gate: impl Interceptor + Clone + Send + Sync + 'static,
     ) -> Routes {
-        let peer = || Arc::clone(self);
-        let gateway = GatewayServer::new(GatewayService { peer: peer() });
-        let endorser = EndorserServer::new(EndorserService { peer: peer() });
-        let deliver = DeliverServer::new(DeliverService::new(peer()));
-        let snapshot = SnapshotServer::new(SnapshotService { peer: peer() });
+        let handlers = Handlers { peer: Arc::clone(self), budget: Arc::default() };
+        let gateway = GatewayServer::new(handlers.clone());
+        let endorser = EndorserServer::new(handlers.clone());
+        let deliver = DeliverServer::new(handlers.clone());
+        let snapshot = SnapshotServer::new(handlers.clone());
         let gateway = gateway.max_decoding_message_size(MAX_MESSAGE_BYTES);
         let endorser = endorser.max_decoding_message_size(MAX_MESSAGE_BYTES);
         Routes::new(InterceptedService::new(gateway, gate.clone()))
             .add_service(InterceptedService::new(endorser, gate))
             .add_service(deliver.max_decoding_message_size(MAX_MESSAGE_BYTES))
             .add_service(snapshot.max_decoding_message_size(MAX_MESSAGE_BYTES))
-            .add_service(PrivateDataService::server(peer()))
-            .add_service(AttestationService::server(peer()))
-            .add_service(MembershipService::server(peer()))
-            .add_service(DiscoveryService::server(peer()))
+            .add_service(privdata::server(handlers.clone()))
+            .add_service(attestation::server(handlers.clone()))
+            .add_service(membership::server(handlers.clone()))
+            .add_service(discovery::server(handlers))
     }
 
     /// Whether an orderer answers, and the peer gets that orderer's newest block within a few seconds.

@@ -21,5 +21,5 @@ pub(crate) use limits::{MAX_CALLS, MAX_DELIVERED_BYTES};
 pub(crate) use notes::Notes;
 pub(crate) use pull::fetch_wanted;
 pub(crate) use push::Pushers;
-pub(crate) use service::PrivateDataService;
+pub(crate) use service::server;
 pub(crate) use signed::{Asked, Caller, header, hear, sign};

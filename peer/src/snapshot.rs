@@ -24,7 +24,6 @@ use parking_lot::Mutex;
 use crate::channel::Channel;
 
 pub(crate) use join::{Joining, begin as begin_join};
-pub(crate) use service::SnapshotService;
 
 /// Folder of everything about snapshots below the peer's data.
 const FOLDER: &str = "snapshots";

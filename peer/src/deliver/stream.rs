@@ -18,7 +18,7 @@ use prost::Message;
 use tokio::sync::mpsc;
 use tonic::{Request, Streaming};
 
-use super::{Content, DeliverService, Responses, filtered::filtered, private::private_data};
+use super::{Content, Handlers, Responses, filtered::filtered, private::private_data};
 use crate::{acl, channel::Channel, clock, peer::Peer, readers};
 
 /// Where the messages of one stream go.
@@ -41,13 +41,13 @@ enum End {
 
 /// Serves the stream on a task of its own, which ends with it.
 pub(super) fn deliver(
-    service: &DeliverService,
+    service: &Handlers,
     request: Request<Streaming<Envelope>>,
     content: Content,
 ) -> Responses {
     let (messages, stream, progress) = ahead(peer_connection(&request));
     let certificate_hash = peer_certificate(&request).map(|certificate| *certificate.hash());
-    let DeliverService { peer, budget } = service.clone();
+    let Handlers { peer, budget } = service.clone();
     let reader = Reader { peer, budget, progress, content, certificate_hash, messages };
     tokio::spawn(async move {
         let metrics = &reader.peer.config().metrics.deliver;

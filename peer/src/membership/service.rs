@@ -14,6 +14,7 @@ use carecord_proto::{
 use tonic::{Request, Response, Status};
 
 use super::{Member, introduce};
+use crate::handlers::Handlers;
 use crate::{
     acl,
     channel::Channel,
@@ -28,24 +29,13 @@ pub(crate) const MAX_CALLS: usize = 64;
 /// The largest message either way: an identity, signatures, and the names of what a peer runs.
 const MAX_MESSAGE_BYTES: usize = 256 << 10;
 
-/// The gRPC service.
-#[derive(Clone, Debug)]
-pub(crate) struct MembershipService {
-    peer: Arc<Peer>,
-}
-
-// === impl MembershipService ===
-
-impl MembershipService {
-    /// The service with its message limits.
-    pub(crate) fn server(peer: Arc<Peer>) -> membership_server::MembershipServer<Self> {
-        membership_server::MembershipServer::new(Self { peer })
-            .max_decoding_message_size(MAX_MESSAGE_BYTES)
-    }
+/// The service with its message limits.
+pub(crate) fn server(handlers: Handlers) -> membership_server::MembershipServer<Handlers> {
+    membership_server::MembershipServer::new(handlers).max_decoding_message_size(MAX_MESSAGE_BYTES)
 }
 
 #[tonic::async_trait]
-impl membership_server::Membership for MembershipService {
+impl membership_server::Membership for Handlers {
     async fn introduce(
         &self,
         request: Request<SignedRequest>,

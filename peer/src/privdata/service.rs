@@ -25,27 +25,18 @@ use super::{
     receipt::receipt,
     signed::{Caller, hear},
 };
-use crate::{acl, channel::Channel, peer::Peer, readers};
+use crate::handlers::Handlers;
+use crate::{acl, channel::Channel, readers};
 
-/// The gRPC service.
-#[derive(Clone, Debug)]
-pub(crate) struct PrivateDataService {
-    pub(crate) peer: Arc<Peer>,
-}
-
-// === impl PrivateDataService ===
-
-impl PrivateDataService {
-    /// The service with its message limits.
-    pub(crate) fn server(peer: Arc<Peer>) -> private_data_server::PrivateDataServer<Self> {
-        private_data_server::PrivateDataServer::new(Self { peer })
-            .max_decoding_message_size(MAX_MESSAGE_BYTES)
-            .max_encoding_message_size(MAX_MESSAGE_BYTES)
-    }
+/// The service with its message limits.
+pub(crate) fn server(handlers: Handlers) -> private_data_server::PrivateDataServer<Handlers> {
+    private_data_server::PrivateDataServer::new(handlers)
+        .max_decoding_message_size(MAX_MESSAGE_BYTES)
+        .max_encoding_message_size(MAX_MESSAGE_BYTES)
 }
 
 #[tonic::async_trait]
-impl private_data_server::PrivateData for PrivateDataService {
+impl private_data_server::PrivateData for Handlers {
     async fn push(
         &self,
         request: Request<SignedRequest>,

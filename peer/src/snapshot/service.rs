@@ -15,16 +15,11 @@ use prost::Message;
 use tonic::{Request, Response, Status};
 
 use super::submit;
-use crate::{acl, channel::Channel, clock, peer::Peer};
-
-/// The gRPC service.
-#[derive(Clone, Debug)]
-pub(crate) struct SnapshotService {
-    pub(crate) peer: Arc<Peer>,
-}
+use crate::handlers::Handlers;
+use crate::{acl, channel::Channel, clock};
 
 #[tonic::async_trait]
-impl snapshot_server::Snapshot for SnapshotService {
+impl snapshot_server::Snapshot for Handlers {
     async fn generate(
         &self,
         request: Request<SignedSnapshotRequest>,
@@ -63,9 +58,7 @@ impl snapshot_server::Snapshot for SnapshotService {
     }
 }
 
-// === impl SnapshotService ===
-
-impl SnapshotService {
+impl Handlers {
     fn check(
         &self,
         resource: &str,
