@@ -264,12 +264,8 @@ impl Folder {
     /// It fails if the directory is gone, because a late write must not bring back a part of what was deleted.
     pub(crate) fn write(&self, name: &str, bytes: &[u8]) -> Result<(), Error> {
         let path = self.0.join(name);
-        let replace = || {
-            let mut draft = carecord_files::Draft::create(&path, carecord_files::PUBLIC_MODE)?;
-            io::Write::write_all(&mut draft, bytes)?;
-            draft.commit()
-        };
-        replace().map_err(|source| disk(&path, source))
+        carecord_files::write_in_existing_directory(&path, bytes, carecord_files::PUBLIC_MODE)
+            .map_err(|source| disk(&path, source))
     }
 }
 

@@ -20,6 +20,11 @@ pub const SECRET_MODE: u32 = 0o600;
 /// Creates or replaces a file, and creates its directory if that is missing.
 pub fn write(path: &Path, bytes: &[u8], mode: u32) -> io::Result<()> {
     create_directory(directory_of(path))?;
+    write_in_existing_directory(path, bytes, mode)
+}
+
+/// Creates or replaces a file. It fails if the directory is missing, so that a running node does not bring back deleted data.
+pub fn write_in_existing_directory(path: &Path, bytes: &[u8], mode: u32) -> io::Result<()> {
     let mut draft = Draft::create(path, mode)?;
     draft.write_all(bytes)?;
     draft.commit()
