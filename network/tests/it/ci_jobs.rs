@@ -248,8 +248,10 @@ fn remove_stops_and_deletes_a_network_and_nothing_else() {
     fs::create_dir(network.dir()).unwrap();
     let other_file = Path::new(network.dir()).join("notes.txt");
     fs::write(&other_file, "").unwrap();
-    assert!(network.attempt("network remove").unwrap_err().contains("CR-NET-018"));
+    let refusal = network.attempt("network remove").unwrap_err();
+    assert!(refusal.contains("CR-NET-018") && refusal.contains("nothing was removed"), "{refusal}");
     fs::remove_file(other_file).unwrap();
+    assert_eq!(network.run("network remove")["stopped"], 0);
 
     network.run(&format!("{UP} --detach"));
     fs::create_dir(network.path("backups")).unwrap();

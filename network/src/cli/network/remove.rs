@@ -24,9 +24,11 @@ impl Remove {
         let dir = NetworkDir::new(&self.folder.dir)?;
         let _turn = take_turn(&dir, output).await?;
         // A job's last step also runs when the job has failed before it created the network.
-        if !dir.root().exists() {
+        let is_empty =
+            std::fs::read_dir(dir.root()).is_ok_and(|mut entries| entries.next().is_none());
+        if is_empty || !dir.root().exists() {
             let value = json!({"schema": SCHEMA, "dir": dir.root(), "stopped": 0});
-            output.result(&value, || format!("{} does not exist", dir.root().display()));
+            output.result(&value, || format!("there is no network in {}", dir.root().display()));
             return Ok(());
         }
         let stopped = if unfinished::is_unfinished(&dir) {
@@ -34,8 +36,12 @@ impl Remove {
             unfinished::discard(&dir)?;
             0
         } else {
+            let file = dir.read().map_err(|failure| match dir.has_network() {
+                true => failure,
+                false => failure.hint("nothing was removed. Check --dir or CARECORD_DIR"),
+            })?;
             host::refused(
-                &dir.read()?,
+                &file,
                 "this is a consortium's host, and its data may be needed for years. If it has partners, leave with `carecord org leave` first. Then stop it with `carecord network down`, and delete its directory yourself",
             )?;
             let stopped = crate::consortium::shutdown::stop_with_services(&dir)?;
