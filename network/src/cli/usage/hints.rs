@@ -52,7 +52,8 @@ fn with_directory(hint: &str, root: &Command, dir: &Path) -> String {
         let line = Vec::from_iter(quoted.split(' ').map(OsString::from));
         let (command, _) = addressed(root, &line);
         let takes_it = command.get_arguments().any(|argument| argument.get_long() == Some("dir"));
-        let is_complete = quoted.contains("--dir") || quoted.contains(['|', '>']);
+        let is_complete =
+            quoted.contains("--dir") || quoted.ends_with("--help") || quoted.contains(['|', '>']);
         if quoted.starts_with("carecord ") && takes_it && !is_complete {
             *quoted = format!("{quoted} --dir {}", shell_word(dir));
         }
@@ -74,6 +75,7 @@ mod tests {
         );
         for hint in [
             "`carecord explain CR-NET-010` says what to do",
+            "`carecord network up --help` lists the options",
             "set `listen`, and see `network status`",
             "start it with `carecord network up --dir other`",
         ] {
