@@ -41,7 +41,7 @@ TIER=$("$programs/carecord-acceptance" tier)
 [ "${BUILD:-}" = release ] || export CARECORD_DEBUG_BUILD=$programs
 case ${BUILD:-} in
   demo)
-    echo "building the lightly optimised program (15 to 25 minutes the first time) ..." >&2
+    echo "building the program with optimised nodes (15 to 25 minutes the first time) ..." >&2
     CARECORD_REVISION=$(revision) cargo build --profile demo --locked -p carecord --bin carecord
     programs=$CARECORD_CACHE/demo
     mkdir -p "$programs"
