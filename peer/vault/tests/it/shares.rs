@@ -98,7 +98,7 @@ pub(crate) fn on_disk(dir: &Path, bytes: &[u8]) -> bool {
         let path = entry.unwrap().path();
         match path.is_dir() {
             true => on_disk(&path, bytes),
-            false => std::fs::read(&path).unwrap().windows(bytes.len()).any(|found| found == bytes),
+            false => memchr::memmem::find(&std::fs::read(&path).unwrap(), bytes).is_some(),
         }
     })
 }
