@@ -134,7 +134,7 @@ impl<T: Schema> Schema for Vec<T> {
 }
 
 fn array_of(items: Value) -> Value {
-    json!({"type": "array", "items": items})
+    crate::schema::json_object([("type", "array".into()), ("items", items)])
 }
 
 impl<T: Schema> Schema for Option<T> {

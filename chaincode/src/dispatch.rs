@@ -26,7 +26,7 @@ pub struct Contracts {
     contracts: Vec<Contract>,
     functions: BTreeMap<(&'static str, &'static str), (usize, usize)>,
     default: Option<&'static str>,
-    glossary: fn() -> Glossary,
+    pub(crate) glossary: fn() -> Glossary,
     interceptor: Interceptor,
     annotate: fn(&mut serde_json::Value),
     /// The metadata as they are answered.

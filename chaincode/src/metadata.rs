@@ -6,7 +6,7 @@ mod titles;
 
 use serde_json::{Map, Value, json};
 
-use crate::schema::is_of_type;
+use crate::schema::{is_of_type, json_object};
 use crate::{Contract, ErrorCode, Function, Mode, codes};
 
 /// The function under which Fabric's contract APIs publish metadata.
@@ -57,13 +57,13 @@ pub(crate) fn document(
     let contracts = Map::from_iter(contracts.iter().map(&mut written));
     let rules =
         glossary.endorsers.iter().map(|(word, meaning, _)| ((*word).to_owned(), json!(meaning)));
-    json!({
-        "$schema": SCHEMA,
-        "info": {"title": name, "version": version},
-        "contracts": contracts,
-        "components": {"schemas": titles.schemas()},
-        "x-endorsers": Map::from_iter(rules),
-    })
+    json_object([
+        ("$schema", SCHEMA.into()),
+        ("info", json!({"title": name, "version": version})),
+        ("contracts", contracts.into()),
+        ("components", json_object([("schemas", Map::from_iter(titles.schemas()).into())])),
+        ("x-endorsers", Map::from_iter(rules).into()),
+    ])
 }
 
 fn contract(contract: &Contract, version: &str, default: bool, glossary: &Glossary) -> Value {
@@ -72,35 +72,42 @@ fn contract(contract: &Contract, version: &str, default: bool, glossary: &Glossa
         ["*", contract.name].contains(&module).then(|| (name.to_owned(), json!(value)))
     };
     let functions = contract.functions.iter().map(|it| function(contract.name, it, glossary));
-    json!({
-        "name": contract.name,
-        "info": {"title": contract.name, "description": contract.purpose, "version": version},
-        "default": default,
-        "transactions": Vec::from_iter(functions),
-        "x-limits": Map::from_iter(glossary.limits.iter().filter_map(own)),
-    })
+    let info = json!({"title": contract.name, "description": contract.purpose, "version": version});
+    json_object([
+        ("name", contract.name.into()),
+        ("info", info),
+        ("default", default.into()),
+        ("transactions", functions.collect()),
+        ("x-limits", Map::from_iter(glossary.limits.iter().filter_map(own)).into()),
+    ])
 }
 
-fn function(contract: &str, function: &Function, glossary: &Glossary) -> Value {
-    let parameter = |(name, schema): (&&str, &Value)| json!({"name": name, "schema": schema, "required": !is_of_type(schema, "null")});
+/// Describes one function of a contract.
+pub(crate) fn function(contract: &str, function: &Function, glossary: &Glossary) -> Value {
+    let parameter = |(name, schema): (&&str, Value)| {
+        let is_required = !is_of_type(&schema, "null");
+        json_object([("name", json!(name)), ("schema", schema), ("required", is_required.into())])
+    };
     let tag = match function.mode {
         Mode::Submit => "submit",
         Mode::Evaluate => "evaluate",
     };
-    json!({
-        "name": function.name,
-        "description": function.purpose,
-        "tag": [tag],
-        "parameters": Vec::from_iter(function.arguments.iter().zip(&(function.signature.arguments)()).map(parameter)),
-        "returns": (function.signature.result)(),
-        "x-roles": function.roles,
-        "x-errors": errors(function),
-        "x-events": function.events,
-        "x-event-schemas": explained(function.events, &glossary.events),
-        "x-transient": function.transient,
-        "x-transient-schemas": explained(function.transient.unwrap_or_default(), &glossary.transients),
-        "x-endorsers": endorsers(contract, function, glossary),
-    })
+    let parameters = function.arguments.iter().zip((function.signature.arguments)());
+    let transients = explained(function.transient.unwrap_or_default(), &glossary.transients);
+    json_object([
+        ("name", function.name.into()),
+        ("description", function.purpose.into()),
+        ("tag", json!([tag])),
+        ("parameters", parameters.map(parameter).collect()),
+        ("returns", (function.signature.result)()),
+        ("x-roles", json!(function.roles)),
+        ("x-errors", errors(function).into()),
+        ("x-events", json!(function.events)),
+        ("x-event-schemas", explained(function.events, &glossary.events).into()),
+        ("x-transient", json!(function.transient)),
+        ("x-transient-schemas", transients.into()),
+        ("x-endorsers", endorsers(contract, function, glossary).into()),
+    ])
 }
 
 fn errors(function: &Function) -> Vec<Value> {

@@ -36,14 +36,20 @@ pub struct Field {
 pub fn object(title: &str, doc: &str, fields: &[Field]) -> Value {
     let property = |field: &Field| (camel_case(field.name), described((field.schema)(), field.doc));
     let required = fields.iter().filter(|field| !field.optional);
-    json!({
-        "type": "object",
-        "title": title,
-        "description": prose(doc),
-        "additionalProperties": false,
-        "properties": Map::from_iter(fields.iter().map(property)),
-        "required": Vec::from_iter(required.map(|field| camel_case(field.name))),
-    })
+    let required = Vec::from_iter(required.map(|field| camel_case(field.name)));
+    json_object([
+        ("type", "object".into()),
+        ("title", title.into()),
+        ("description", prose(doc).into()),
+        ("additionalProperties", false.into()),
+        ("properties", Map::from_iter(fields.iter().map(property)).into()),
+        ("required", required.into()),
+    ])
+}
+
+/// An object that takes its values as they are. `json!` copies them, and so would copy a schema once for each level above it.
+pub(crate) fn json_object<const N: usize>(fields: [(&str, Value); N]) -> Value {
+    Value::Object(Map::from_iter(fields.map(|(name, value)| (name.to_owned(), value))))
 }
 
 /// One of the forms of a `oneOf`: an object with exactly these properties.

@@ -1,32 +1,58 @@
 //! Holds what a chaincode does against what its metadata say.
 
 use std::collections::BTreeMap;
+use std::panic::AssertUnwindSafe;
+use std::sync::OnceLock;
 
 use serde_json::Value;
 
 use super::Simulation;
 use crate::schema::is_of_type;
+use crate::{Contracts, Glossary, metadata};
 
 /// The functions of a chaincode's metadata, by `contract:Function`.
-pub struct Published(BTreeMap<String, Value>);
+pub struct Published {
+    functions: BTreeMap<String, OnceLock<Value>>,
+    /// What describes the functions that have no value yet. It is only read.
+    source: Option<AssertUnwindSafe<(Contracts, Glossary)>>,
+}
 
 impl Published {
     /// Reads the metadata.
     pub fn of(metadata: &Value) -> Self {
-        let contracts = metadata["contracts"].as_object().into_iter().flatten();
-        Self(BTreeMap::from_iter(contracts.flat_map(|(contract, declared)| {
-            list(&declared["transactions"]).iter().map(move |function| {
-                (
-                    format!("{contract}:{}", function["name"].as_str().unwrap_or_default()),
-                    function.clone(),
-                )
-            })
-        })))
+        let mut functions = BTreeMap::new();
+        for (contract, declared) in metadata["contracts"].as_object().into_iter().flatten() {
+            for function in list(&declared["transactions"]) {
+                let name = function["name"].as_str().unwrap_or_default();
+                functions.insert(format!("{contract}:{name}"), OnceLock::from(function.clone()));
+            }
+        }
+        Self { functions, source: None }
+    }
+
+    /// Describes each function when it is first called. Writing the whole metadata takes longer than most tests.
+    pub fn on_demand(chaincode: Contracts) -> Self {
+        let mut functions = BTreeMap::new();
+        for (contract, name, _) in chaincode.table() {
+            functions.insert(format!("{contract}:{name}"), OnceLock::new());
+        }
+        let glossary = (chaincode.glossary)();
+        Self { functions, source: Some(AssertUnwindSafe((chaincode, glossary))) }
+    }
+
+    fn declaration(&self, name: &str) -> Option<&Value> {
+        let declaration = self.functions.get(name)?;
+        let Some(AssertUnwindSafe((chaincode, glossary))) = &self.source else {
+            return declaration.get();
+        };
+        let (contract, _) = name.split_once(':')?;
+        let function = chaincode.find(name).ok()?;
+        Some(declaration.get_or_init(|| metadata::function(contract, function, glossary)))
     }
 
     /// What a call did that its function does not declare.
     pub fn undeclared(&self, function: &str, call: &Simulation) -> Option<String> {
-        let (declared, response) = (self.0.get(function)?, call.response.as_ref()?);
+        let (declared, response) = (self.declaration(function)?, call.response.as_ref()?);
         if !response.is_endorsable() {
             let code = response.message.split(' ').next()?;
             let is_listed = list(&declared["x-errors"]).iter().any(|error| error["code"] == code);

@@ -10,7 +10,7 @@ use serde::de::DeserializeOwned;
 use sha2::{Digest, Sha256};
 
 pub(crate) static PUBLISHED: std::sync::LazyLock<Published> =
-    std::sync::LazyLock::new(|| Published::of(&carecord_health::chaincode().metadata()));
+    std::sync::LazyLock::new(|| Published::on_demand(carecord_health::chaincode()));
 
 /// The year, as long as it needs to last.
 pub(crate) const YEAR: i64 = 365 * 24 * 3600;
