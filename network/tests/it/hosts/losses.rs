@@ -68,8 +68,15 @@ fn a_damaged_ciphertext_whose_loss_is_acknowledged_leaves_backups_complete() {
         contents.map(|entry| entry.unwrap().path().join(content_id)).find(|path| path.exists())
     };
     hosts.until(|| HOSTS.iter().all(|host| copy_at(host).is_some()));
+    // Running vaults would repair each other, also from a copy that is still on its way.
+    for host in HOSTS {
+        hosts.run(host, "network down --node peer");
+    }
     for host in HOSTS {
         fs::write(copy_at(host).unwrap(), "").unwrap();
+    }
+    for host in HOSTS {
+        hosts.run(host, "network up --detach");
     }
     hosts.refuses("A", "vault verify --repair", &[content_id]);
     hosts.until(|| hosts.reports("lost") > 0);
