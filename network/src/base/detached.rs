@@ -22,6 +22,8 @@ use std::process::{Child, Command};
 use std::time::Duration;
 
 use carecord_files::directory_of;
+use rustix::fs::AtFlags;
+use rustix::io::Errno;
 
 use crate::base::process::Process;
 use crate::base::supervisor;
@@ -32,6 +34,8 @@ use crate::error::{Failure, Outcome};
 const PID_FILE_VARIABLE: &str = "CARECORD_STARTED_PID_FILE";
 /// How soon a process notices that its directory is deleted.
 pub(crate) const DELETION_CHECK_INTERVAL: Duration = Duration::from_millis(500);
+/// The network file, as seen from the directory of any pid file.
+const NETWORK_FILE_ABOVE: &str = "../../network.json";
 /// The first descriptor after standard error.
 const FIRST_OTHER_DESCRIPTOR: i32 = 3;
 /// Lines of a log that a failure shows.
@@ -160,7 +164,8 @@ pub(crate) fn await_starter() {
     }
     supervisor::record(&pid_file);
     if let Ok(directory) = File::open(directory_of(&pid_file)) {
-        crate::base::background::spawn("deletion-watch", move || end_when_deleted(&directory));
+        let watch = move || end_when_deleted(&directory, &pid_file);
+        crate::base::background::spawn("deletion-watch", watch);
     }
 }
 
@@ -171,9 +176,19 @@ pub(crate) fn tell_ready() {
     }
 }
 
-/// The directory is held open, so a new one at the same path is not mistaken for it.
-fn end_when_deleted(directory: &File) {
-    while !directory.metadata().is_ok_and(|found| found.nlink() == 0) {
+/// The pid file's directory is held open, so a new one at the same path is not mistaken for it.
+fn is_deleted(directory: &File, pid_file: &Path) -> bool {
+    let lacks = |path: &Path| {
+        matches!(rustix::fs::statat(directory, path, AtFlags::empty()), Err(Errno::NOENT))
+    };
+    let pid_name = Path::new(pid_file.file_name().unwrap_or_default());
+    // `rm -r` leaves a directory standing if the process has just written a file into it.
+    let is_emptied = lacks(pid_name) && lacks(Path::new(NETWORK_FILE_ABOVE));
+    is_emptied || directory.metadata().is_ok_and(|found| found.nlink() == 0)
+}
+
+fn end_when_deleted(directory: &File, pid_file: &Path) {
+    while !is_deleted(directory, pid_file) {
         std::thread::sleep(DELETION_CHECK_INTERVAL);
     }
     // There is nothing left to save, and a graceful end could write into the next network at this path.

@@ -150,6 +150,17 @@ fn nodes_end_with_their_directory_and_the_next_job_gets_their_ports() {
 }
 
 #[test]
+fn nodes_end_when_a_deletion_leaves_their_directories_standing() {
+    let network = small_network(two_ports());
+    network.run(&format!("{UP} --detach"));
+    assert_eq!(processes(&network).len(), 2);
+    for file in ["network.json", "nodes/orderer/pid", "nodes/north/pid"] {
+        fs::remove_file(Path::new(network.dir()).join(file)).unwrap();
+    }
+    assert_all_end(&network);
+}
+
+#[test]
 fn a_suggested_command_can_be_pasted_whatever_the_directory_is_called() {
     let network = small_network(two_ports());
     let directory = "the job's $dir";
