@@ -161,7 +161,7 @@ async fn a_channel_on_its_way_out_can_be_neither_joined_nor_changed_nor_removed_
 async fn f23_a_wiped_node_never_calls_itself_a_consenter_and_one_that_joins_does() {
     let mut cluster = Cluster::start(3).await;
     cluster.wait_height(1).await;
-    tokio::time::sleep(Duration::from_millis(500)).await; // all have greeted each other
+    crate::membership::all_have_greeted(&cluster).await;
     let wiped = (cluster.leader().await + 1) % 3;
     cluster.stop_node(wiped).await;
     cluster.wipe(wiped);

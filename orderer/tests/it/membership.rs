@@ -81,6 +81,17 @@ async fn readmit(cluster: &Cluster, via: usize, who: usize) {
     change(cluster, via, |all| all.push(own.clone())).await;
 }
 
+/// Waits until every orderer has pinned the incarnation of every other.
+pub(crate) async fn all_have_greeted(cluster: &Cluster) {
+    let knows_all = |pins: String| pins.matches("incarnation").count() == cluster.nodes.len() - 1;
+    let pins =
+        |data: &std::path::Path| std::fs::read_to_string(data.join(CHANNEL).join("pins.json"));
+    eventually(|| async {
+        cluster.nodes.iter().all(|node| pins(node.data()).is_ok_and(knows_all))
+    })
+    .await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn f23_r8_a_wiped_node_does_not_vote_follows_and_comes_back_under_a_new_id() {
     let mut cluster = Cluster::start(3).await;
@@ -88,7 +99,7 @@ async fn f23_r8_a_wiped_node_does_not_vote_follows_and_comes_back_under_a_new_id
     let wiped = cluster.leader().await;
     let other = (wiped + 1) % 3;
     cluster.wait_height(6).await;
-    tokio::time::sleep(Duration::from_millis(500)).await; // all have greeted each other
+    all_have_greeted(&cluster).await;
     cluster.stop_node(wiped).await;
     cluster.wipe(wiped);
     cluster.start_node(wiped).await;
@@ -120,7 +131,7 @@ async fn f23_r8_a_follower_tells_a_wiped_follower_too_and_nothing_acknowledged_i
     let leader = cluster.leader().await;
     let (away, wiped) = ((leader + 1) % 3, (leader + 2) % 3);
     cluster.wait_height(3).await;
-    tokio::time::sleep(Duration::from_millis(500)).await; // all have greeted each other
+    all_have_greeted(&cluster).await;
     cluster.stop_node(away).await;
     order(&cluster, wiped, 5).await;
     let acknowledged = cluster.height(leader);
@@ -172,7 +183,7 @@ async fn f24_a_node_with_an_old_backup_without_the_name_of_its_data_never_votes_
     let old = cluster.leader().await;
     let other = (old + 1) % 3;
     order(&cluster, other, 3).await;
-    tokio::time::sleep(Duration::from_millis(500)).await; // all have greeted each other
+    all_have_greeted(&cluster).await;
     cluster.stop_node(old).await;
     let backup = cluster.back_up(old);
     std::fs::remove_file(backup.path().join("incarnation")).unwrap();

@@ -5,7 +5,7 @@ use std::time::Duration;
 use carecord_wait::eventually;
 
 use crate::harness::Cluster;
-use crate::membership::{order, tells, told};
+use crate::membership::{all_have_greeted, order, tells, told};
 
 /// Every consenter has committed a block, and knows every other one.
 async fn acquainted(count: usize) -> Cluster {
@@ -13,12 +13,7 @@ async fn acquainted(count: usize) -> Cluster {
     cluster.nodes.iter_mut().for_each(|it| it.asks_for_readmission = true);
     order(&cluster, 0, 2).await;
     cluster.wait_height(3).await;
-    let knows_all = |pins: String| pins.matches("incarnation").count() == count - 1;
-    let pins = |data| std::fs::read_to_string(channel(data).join("pins.json"));
-    eventually(|| async {
-        cluster.nodes.iter().all(|node| pins(node.data()).is_ok_and(knows_all))
-    })
-    .await;
+    all_have_greeted(&cluster).await;
     cluster
 }
 
