@@ -18,10 +18,9 @@ pub(super) const SLOW_TESTS: [&str; 3] =
 /// The durations assumed for a slow or end-to-end test, and for a check that has none recorded.
 const SLOW_TEST_SECONDS: i64 = 20;
 const CHECK_SECONDS: i64 = 60;
-/// The cores that a job without a record reserves. Tests and checks spend about half of their time waiting for elections, timers and disks.
-const USUAL_CORES: f64 = 0.5;
-/// A network that waits still needs a core in time for its heartbeats.
-const CORES_MIN: f64 = 0.25;
+/// The least that a job reserves. A record shows the cores that a job got, and on a full machine that is less than it needs. If
+/// it could lower a reservation, each recorded run would put more jobs side by side than the one before.
+const CORES_MIN: f64 = 0.5;
 
 #[derive(Default)]
 pub(super) struct Plan {
@@ -149,7 +148,7 @@ impl Plan {
             };
             let cost = recorded.get(&job.id);
             let seconds = cost.map_or(guess, |cost| cost.seconds as i64);
-            job.cores = cost.map_or(USUAL_CORES, |cost| cost.cores.max(CORES_MIN));
+            job.cores = cost.map_or(CORES_MIN, |cost| cost.cores.max(CORES_MIN));
             job.rank = match has_budget {
                 true if tiers.long_builds.contains(&job.id) => None,
                 // Only the very first job finds the machine idle without waiting for all others.
