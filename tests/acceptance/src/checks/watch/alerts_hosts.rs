@@ -114,6 +114,10 @@ const FAULTS: [(&str, Cause, &[&str]); 9] = [
             "hospital-b OrdererQuorumAtRisk",
             "insurer OrdererNoLeader",
             "insurer RecordsUnavailable",
+            // These take 30 minutes, which are 90 s here. The orderer's alert may come before or after them.
+            "hospital-a RecordsAtRisk",
+            "hospital-b RecordsAtRisk",
+            "research RecordsAtRisk",
         ],
     ),
     (
