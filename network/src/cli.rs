@@ -213,6 +213,7 @@ pub fn main() -> ExitCode {
     }
     let matches = usage::parse(command, &line);
     let host = matches.as_ref().ok().and_then(host::Host::of);
+    let is_packaged = matches.as_ref().is_ok_and(crate::base::ownership::is_root_on_packaged_host);
     let permitted = matches.as_ref().map_or(Ok(()), |matches| {
         crate::base::ownership::check(matches).and_then(|()| irreversible::confirm(matches))
     });
@@ -235,7 +236,14 @@ pub fn main() -> ExitCode {
     };
     crate::base::log_file::keep_bounded();
     let output = Output::new(arguments.output, arguments.quiet);
-    match permitted.and_then(|()| host::around(host, output, || traced(arguments, output))) {
+    let outcome = match arguments.command {
+        Command::Consortium(consortium::Consortium::Apply(apply)) if is_packaged => {
+            apply.run_as_root(output)
+        }
+        _ if is_packaged => Err(crate::base::packaged::continue_as_user()),
+        _ => permitted.and_then(|()| host::around(host, output, || traced(arguments, output))),
+    };
+    match outcome {
         // Only nodes log, and their last words are a line of that.
         Ok(()) => {
             tracing::info!("the node has ended, as it was told to");

@@ -9,14 +9,12 @@
 //!
 //! The process ends when its directory is deleted, because no command could find it any more.
 
-use std::ffi::OsStr;
 use std::fs::{File, OpenOptions};
 use std::io::{self, ErrorKind, Read};
 use std::net::Shutdown;
 use std::os::fd::OwnedFd;
 use std::os::unix::fs::{FileTypeExt, MetadataExt};
 use std::os::unix::net::UnixStream;
-use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command};
 use std::time::Duration;
@@ -25,9 +23,9 @@ use carecord_files::directory_of;
 use rustix::fs::AtFlags;
 use rustix::io::Errno;
 
+use crate::base::launch::{self, Launch};
 use crate::base::process::Process;
 use crate::base::supervisor;
-use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
 /// Names the pid file of a process that a command has started.
@@ -38,8 +36,6 @@ pub(crate) const DELETION_CHECK_INTERVAL: Duration = Duration::from_millis(500);
 const NETWORK_FILE_ABOVE: &str = "../../network.json";
 /// The first descriptor after standard error.
 const FIRST_OTHER_DESCRIPTOR: i32 = 3;
-/// Lines of a log that a failure shows.
-const LOG_LINES: usize = 5;
 /// A process that ends without a message on a disk with less free space had no room to write one.
 const FULL_BYTES: u64 = 1 << 20;
 
@@ -55,36 +51,19 @@ pub(crate) struct Started {
     log_begin: u64,
 }
 
-/// This program with `arguments`, for [`Started::spawn`].
-pub(crate) fn command(arguments: impl IntoIterator<Item: AsRef<OsStr>>) -> Outcome<Command> {
-    let program = std::env::current_exe().map_err(|error| {
-        Failure::new(Code::File, format!("cannot find the carecord binary: {error}"))
-    })?;
-    let mut command = Command::new(program);
-    command.args(arguments);
-    Ok(command)
-}
-
 // === impl Started ===
 
 impl Started {
-    /// Starts `command`, which appends its output to `log`.
-    pub(crate) fn spawn(
-        name: &str,
-        mut command: Command,
-        log: &Path,
-        pid_file: &Path,
-    ) -> Outcome<Self> {
+    /// Starts the process, which appends its output to its log.
+    pub(super) fn spawn(launch: &Launch) -> Outcome<Self> {
+        let Launch { name, log, pid_file, .. } = launch;
+        let mut command = launch.command(&launch::program()?);
         let log_begin = log.metadata().map_or(0, |found| found.len());
         let socket = connect(&mut command, log).map_err(|error| Failure::file(log, &error))?;
         // A job's lock or pipe would otherwise stay open for as long as the network runs.
         close_fds::set_fds_cloexec_threadsafe(FIRST_OTHER_DESCRIPTOR, &[]);
         let child = command
-            .env_remove(supervisor::NOTIFY_SOCKET)
-            .env_remove(supervisor::SUPERVISED)
             .env(PID_FILE_VARIABLE, pid_file)
-            // Ctrl-C at the terminal must reach only the command that the user started.
-            .process_group(0)
             .spawn()
             .map_err(|error| Failure::file(command.get_program().as_ref(), &error))?;
         if let Some(process) = Process::running(child.id()) {
@@ -93,12 +72,12 @@ impl Started {
         // It fails only if the process has ended, which `is_ready` reports.
         let _ = socket.shutdown(Shutdown::Write);
         Ok(Self {
-            name: name.to_owned(),
+            name: name.clone(),
             child,
             socket,
             is_ready: false,
-            pid_file: pid_file.to_owned(),
-            log: log.to_owned(),
+            pid_file: pid_file.clone(),
+            log: log.clone(),
             log_begin,
         })
     }
@@ -121,24 +100,13 @@ impl Started {
         let log = std::fs::read(&self.log).unwrap_or_default();
         let begin = usize::try_from(self.log_begin).unwrap_or(usize::MAX).min(log.len());
         let log = String::from_utf8_lossy(&log[begin..]);
-        if let Some(failure) = Failure::read(&log) {
-            return failure;
-        }
         let is_full =
             |disk: rustix::fs::StatVfs| disk.f_bavail.saturating_mul(disk.f_frsize) < FULL_BYTES;
-        if rustix::fs::statvfs(&self.log).is_ok_and(is_full) {
+        if Failure::read(&log).is_none() && rustix::fs::statvfs(&self.log).is_ok_and(is_full) {
             return Failure::file(&self.log, &ErrorKind::StorageFull.into());
         }
-        let lines = Vec::from_iter(log.lines());
-        let end = &lines[lines.len().saturating_sub(LOG_LINES)..];
-        let cause = if end.is_empty() {
-            format!("the process stopped ({status}) and wrote no log")
-        } else {
-            format!("the process stopped ({status}); its log ends:\n    {}", end.join("\n    "))
-        };
-        Failure::new(Code::NodeStopped, cause)
-            .at(&self.name)
-            .hint(format!("the whole log is {}", self.log.display()))
+        let hint = format!("the whole log is {}", self.log.display());
+        launch::cause_of_end(&self.name, status, &log, &hint)
     }
 }
 
@@ -152,8 +120,8 @@ fn connect(command: &mut Command, log: &Path) -> io::Result<UnixStream> {
     Ok(ours)
 }
 
-/// The first step of a node or a service. It does nothing unless a command has started this process.
-pub(crate) fn await_starter() {
+/// Does nothing unless a command has started this process.
+pub(super) fn await_starter() {
     let Some(pid_file) = std::env::var_os(PID_FILE_VARIABLE).map(PathBuf::from) else { return };
     let _ = io::copy(&mut io::stdin(), &mut io::sink());
     // A node that replaces its own process passes no socket on.

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use clap::ArgMatches;
 
+use crate::base::packaged;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
@@ -17,9 +18,19 @@ const PLACES: [&str; 7] = ["dir", "config", "home", "data", "journal", "msp", "t
 const MARKERS: [&str; 2] = ["network.json", "node.toml"];
 
 /// Fails if root runs a command on another user's directory.
-pub(crate) fn check(mut matches: &ArgMatches) -> Outcome<()> {
+pub(crate) fn check(matches: &ArgMatches) -> Outcome<()> {
+    foreign_place(matches).map_or(Ok(()), |(path, owner)| Err(refusal(path, owner)))
+}
+
+/// Whether root runs a command on the package's directory. It is not refused, but goes on as the service's user.
+pub(crate) fn is_root_on_packaged_host(matches: &ArgMatches) -> bool {
+    foreign_place(matches).is_some_and(|(path, _)| packaged::contains(path))
+}
+
+/// If this is root: a path of the command line that belongs to another user, and that user.
+fn foreign_place(mut matches: &ArgMatches) -> Option<(&Path, u32)> {
     if !rustix::process::geteuid().is_root() {
-        return Ok(());
+        return None;
     }
     while let Some((command, below)) = matches.subcommand() {
         for option in PLACES {
@@ -27,12 +38,12 @@ pub(crate) fn check(mut matches: &ArgMatches) -> Outcome<()> {
             let is_home = matches!((command, option), (_, "dir" | "home") | ("restore", "to"));
             let owner = service_user(path).or_else(|| owner_of(path).filter(|_| is_home));
             if let Some(owner) = owner.filter(|owner| *owner != ROOT) {
-                return Err(refusal(path, owner));
+                return Some((path, owner));
             }
         }
         matches = below;
     }
-    Ok(())
+    None
 }
 
 /// The owner of the network or node directory that contains `path`.

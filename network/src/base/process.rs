@@ -90,9 +90,7 @@ impl Process {
     /// Whether a supervisor such as systemd has started it, and starts it again when it exits.
     pub fn is_supervised(self) -> bool {
         match std::fs::read(format!("/proc/{}/environ", self.pid)) {
-            Ok(environment) => {
-                environment.split(|byte| *byte == 0).any(|it| supervisor::is_named_by(it, self.pid))
-            }
+            Ok(environment) => supervisor::is_named_in(&environment, self.pid),
             // A sandbox hides the environment, as systemd's `PrivateUsers=yes` does.
             Err(_) => stat(self.pid).is_some_and(|fields| !self.is_job(&fields)),
         }

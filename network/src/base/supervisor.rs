@@ -1,4 +1,4 @@
-//! Processes that a supervisor such as systemd or Kubernetes restarts. Commands must not start these themselves.
+//! Processes that systemd or another outside supervisor restarts one by one. Commands must not start these themselves.
 
 use std::os::linux::net::SocketAddrExt;
 use std::os::unix::net::{SocketAddr, UnixDatagram};
@@ -15,20 +15,31 @@ use crate::state::replace_file;
 /// The variable by which systemd tells a service where to report.
 pub(crate) const NOTIFY_SOCKET: &str = "NOTIFY_SOCKET";
 /// The variable by which systemd tells a service how long it may go without a sign of life.
-const WATCHDOG_USEC: &str = "WATCHDOG_USEC";
+pub(crate) const WATCHDOG_USEC: &str = "WATCHDOG_USEC";
 /// How many signs of life are sent in that time.
 const PINGS_PER_TIMEOUT: u32 = 4;
 /// The variable that operators set under any other supervisor.
 pub(crate) const SUPERVISED: &str = "CARECORD_SUPERVISED";
+/// The variable by which the directory's own service tells a process that it has started it. Commands can start such a process.
+pub(crate) const SERVICE_PID: &str = "CARECORD_SERVICE_PID";
+/// What a supervised process must not pass on to one that it starts.
+pub(crate) const VARIABLES: [&str; 4] = [NOTIFY_SOCKET, WATCHDOG_USEC, SUPERVISED, SERVICE_PID];
+pub(crate) const READY: &str = "READY=1";
+pub(crate) const WATCHDOG: &str = "WATCHDOG=1";
 
-/// Whether `variable`, a `NAME=VALUE` from the environment of the process `pid`, shows a supervisor.
-pub(crate) fn is_named_by(variable: &[u8], pid: i32) -> bool {
-    match String::from_utf8_lossy(variable).split_once('=') {
-        Some((NOTIFY_SOCKET | SUPERVISED, _)) => true,
-        // Units of every type have this one, and their child processes inherit it.
-        Some(("SYSTEMD_EXEC_PID", main)) => main.parse() == Ok(pid),
-        _ => false,
+/// Whether `environment`, that of the process `pid`, shows a supervisor other than the directory's own service.
+pub(crate) fn is_named_in(environment: &[u8], pid: i32) -> bool {
+    let mut is_named = false;
+    for variable in environment.split(|byte| *byte == 0) {
+        match String::from_utf8_lossy(variable).split_once('=') {
+            Some((SERVICE_PID, _)) => return false,
+            Some((NOTIFY_SOCKET | SUPERVISED, _)) => is_named = true,
+            // Units of every type have this one, and their child processes inherit it.
+            Some(("SYSTEMD_EXEC_PID", main)) => is_named |= main.parse() == Ok(pid),
+            _ => {}
+        }
     }
+    is_named
 }
 
 /// Whether this process has a supervisor.
@@ -60,7 +71,7 @@ pub(crate) fn record(pid_file: &Path) {
 pub(crate) fn notify_ready() {
     crate::base::detached::tell_ready();
     if let Ok(socket) = std::env::var(NOTIFY_SOCKET)
-        && let Err(error) = send(&socket, "READY=1")
+        && let Err(error) = send(&socket, READY)
     {
         tracing::warn!(%error, "systemd was not told that the process is ready");
     }
@@ -75,7 +86,7 @@ pub(crate) async fn feed_watchdog(is_live: HealthCheck) {
     };
     loop {
         if is_live().is_ok()
-            && let Err(error) = send(&socket, "WATCHDOG=1")
+            && let Err(error) = send(&socket, WATCHDOG)
         {
             tracing::warn!(%error, "systemd's watchdog was not told that the process is live");
         }

@@ -17,8 +17,9 @@ use crate::consortium::management::apply::{Options, Run, shown};
 use crate::consortium::management::describe::{TEMPLATE, describe, is_current};
 use crate::consortium::management::file::{self, Host, Own};
 use crate::consortium::management::operator::Operator;
+use crate::consortium::management::systemd::{self, Preparation};
 use crate::consortium::management::{Commands, checklist};
-use crate::error::{Failure, Outcome};
+use crate::error::{Exit, Failure, Outcome};
 use crate::host::backup::check_passphrase;
 use crate::output::{Output, table};
 use crate::state::{NetworkDir, replace_file};
@@ -58,7 +59,7 @@ pub(super) struct Apply {
     /// Approve the plan without being asked. Removals and fingerprints still need their confirmation.
     #[arg(long, short)]
     yes: bool,
-    /// Confirm the removal of a member, a host, an EHR source, `portal` or `backups`. Repeatable.
+    /// Confirm the removal of a member, a host, `orderer@MEMBER`, an EHR source, `portal` or `backups`. Repeatable.
     #[arg(long, value_name = "NAME")]
     remove: Vec<String>,
     /// Take fingerprints and passphrases from the lines of this file, which is read again while the command waits. Default: prompt.
@@ -106,16 +107,38 @@ impl Consortium {
 }
 
 impl Apply {
-    fn run(self, output: Output) -> Outcome<()> {
-        let (file, dir) =
-            (file::Consortium::read(&self.file)?, &NetworkDir::new(&self.folder.dir)?);
-        check_sync_options(&file)?;
-        let own = identify(&file, dir, self.host)?;
+    /// On a packaged host, root prepares the machine, applies the file as the service's user, and enables the service.
+    pub(super) fn run_as_root(self, output: Output) -> Outcome<()> {
+        let file = file::Consortium::read(&self.file)?;
+        let dir = &NetworkDir::new(&self.folder.dir)?;
+        let preparation = Preparation::check(self.checked_host(&file, dir)?, dir)?;
+        if !self.dry_run {
+            preparation.provide(output)?;
+        }
+        let status = systemd::apply_as_user(&file)?;
+        if !status.success() {
+            // It has printed its failure.
+            std::process::exit(status.code().unwrap_or(Exit::Failed as i32));
+        }
+        if self.dry_run { Ok(()) } else { preparation.enable_service(dir, output) }
+    }
+
+    fn checked_host<'a>(&self, file: &'a file::Consortium, dir: &NetworkDir) -> Outcome<Own<'a>> {
+        check_sync_options(file)?;
+        let own = identify(file, dir, self.host.clone())?;
         // A first plan can be read on any machine.
         if dir.has_network() || !self.dry_run {
             check_backups(own, dir)?;
             check_export_directories(own)?;
         }
+        Ok(own)
+    }
+
+    fn run(self, output: Output) -> Outcome<()> {
+        let copy = std::env::var_os(systemd::FILE_COPY_VARIABLE).map(PathBuf::from);
+        let file = file::Consortium::read_copy(copy.as_ref().unwrap_or(&self.file), &self.file)?;
+        let dir = &NetworkDir::new(&self.folder.dir)?;
+        let own = self.checked_host(&file, dir)?;
         let options = Options {
             removals: self.remove,
             listen: self.listen,

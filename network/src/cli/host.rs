@@ -17,8 +17,14 @@ use crate::session::Session;
 use crate::state::{NetworkFile, UserEntry};
 
 /// Commands that work on this machine's files and processes alone.
-const LOCAL: [&[&str]; 5] =
-    [&["backup"], &["debug"], &["network", "down"], &["network", "remove"], &["org", "new"]];
+const LOCAL: [&[&str]; 6] = [
+    &["backup"],
+    &["debug"],
+    &["network", "down"],
+    &["network", "remove"],
+    &["network", "run"],
+    &["org", "new"],
+];
 
 /// The folder of a command that speaks to a network.
 pub(super) struct Host(PathBuf);

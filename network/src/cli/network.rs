@@ -11,6 +11,7 @@ mod profile;
 mod prometheus;
 mod refresh;
 mod remove;
+mod run;
 mod sample;
 mod status;
 mod up;
@@ -30,6 +31,8 @@ pub(super) enum Network {
     Init(init::Init),
     /// Start a network and deploy its chaincodes. With --demo, --test-network or --topology, create it first.
     Up(up::Up),
+    /// Run all nodes, portals and synchronisations of a directory in the foreground, and restart any that ends. For systemd and containers.
+    Run(run::Run),
     /// Start a small network with a plan and pending claims, for testing an insurer's integration.
     Sample(sample::Sample),
     /// Import a stopped Hyperledger Fabric network into host directories.
@@ -66,6 +69,7 @@ impl Network {
             Self::Demo(command) => command.run(output).await,
             Self::Init(command) => command.run(output),
             Self::Up(command) => command.run(output).await,
+            Self::Run(command) => command.run(output).await,
             Self::Sample(command) => command.run(output).await,
             Self::Import(command) => command.run(output),
             Self::Down(command) => command.run(output).await,

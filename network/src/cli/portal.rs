@@ -100,7 +100,7 @@ impl Portal {
                 home.restart().and_then(|()| show(&home, output))
             }
             Self::Run { folder, organisation, operations } => {
-                crate::base::detached::await_starter();
+                crate::base::launch::begin();
                 run(&folder, &organisation, operations)
             }
             Self::Stop { folder, organisation } => {

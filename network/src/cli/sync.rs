@@ -40,7 +40,7 @@ struct Monitor {
 
 impl SyncService {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
-        crate::base::detached::await_starter();
+        crate::base::launch::begin();
         let registry = Registry::new();
         let monitor = Monitor {
             address: self.operations,

@@ -72,6 +72,8 @@ pub fn enrol_all(
         file.users.push(user.clone());
         users.push(user);
     }
+    // Nobody can write for these users, or register them, before their keys would survive the loss of this host.
+    crate::host::backup::key_copies::save(dir, &file, &users)?;
     dir.write(&file)?;
     Ok(users)
 }

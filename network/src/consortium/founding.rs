@@ -15,6 +15,7 @@ mod join;
 mod member;
 mod wait;
 
+pub(crate) use admit::let_order;
 pub use admit::{admit, news};
 pub use card::Card;
 pub use charter::Charter;

@@ -19,6 +19,7 @@ mod plan;
 mod portal;
 mod progress;
 pub(crate) mod sources;
+pub(crate) mod systemd;
 
 use futures::FutureExt;
 

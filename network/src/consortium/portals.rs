@@ -18,6 +18,7 @@ use carecord_portal::standby::Active;
 use carecord_portal::{CONNECTIONS, Config, Portal};
 use carecord_wait::{holds, until_blocking};
 
+use crate::base::launch::{self, Launch};
 use crate::base::process::Process;
 use crate::base::supervisor;
 use crate::codes::Code;
@@ -125,12 +126,16 @@ impl Home {
         if self.runs() {
             return Ok(());
         }
-        let (listen, log) = (self.config()?.listen, self.log_file());
+        let listen = self.config()?.listen;
         bringup::check_free("the portal", &listen.to_string(), || {
             format!("or change `listen` in {}", self.config_file().display())
         })?;
-        let arguments = ["portal", "run", &self.organisation];
-        crate::consortium::services::start(&self.dir, &arguments, &log, &self.pid_file())
+        crate::consortium::services::start(&self.launch())
+    }
+
+    pub(crate) fn launch(&self) -> Launch {
+        let service = Service::portal(&self.dir, &self.organisation);
+        service.launch(&["portal", "run", &self.organisation], self.pid_file())
     }
 
     /// Whether its process runs. A supervised portal writes its pid file once it listens, or waits as a standby.
@@ -165,9 +170,7 @@ impl Home {
         if supervisor::would_restart(&self.pid_file()) {
             return Err(supervisor::cannot_stop(&self.unit()).at("the portal"));
         }
-        self.process().map(|process| process.stop("portal", PATIENCE)).transpose()?;
-        Process::forget(&self.pid_file());
-        Ok(())
+        launch::stop("portal", &self.pid_file(), PATIENCE)
     }
 
     /// Serves for as long as this process lives.
@@ -255,10 +258,6 @@ impl Home {
             true => Service::portal(&self.dir, &self.organisation).pid_file(),
             false => self.path().join("pid"),
         }
-    }
-
-    fn log_file(&self) -> PathBuf {
-        self.dir.log(&format!("portal-{}", self.organisation))
     }
 }
 

@@ -35,7 +35,7 @@ pub(super) async fn run(config: &NodeConfig, path: &Path, observed: &Observed) -
     let identity = config.identity()?;
     let host = host_of(path);
     if let Some(file) = directory_of(path).and_then(|it| it.read().ok()) {
-        crate::host::bringup::lost_chain::restore_own(&file, config)?;
+        crate::host::bringup::lost_chain::restore_own(&file, &config.name)?;
     }
     let settings =
         Config { asks_for_readmission: host.is_some(), ..orderer_config(config, &identity)? };

@@ -46,7 +46,7 @@ pub fn run_with(
     path: &Path,
     built_in: impl FnOnce() -> Vec<Arc<dyn Chaincode>>,
 ) -> Outcome<()> {
-    crate::base::detached::await_starter();
+    crate::base::launch::begin();
     let config = NodeConfig::load(path)?;
     crate::base::node_data::prepare(&config, path)?;
     let observed = Observed::new(&config, path)?;

@@ -6,8 +6,10 @@ mod damage;
 mod joining;
 mod losses;
 mod members;
+mod new_keys;
 mod people;
 mod power_loss;
+mod service;
 
 use std::net::TcpListener;
 use std::path::PathBuf;

@@ -38,9 +38,7 @@ portal:
     tlsSecret: ""
     annotations: {} # The controller must accept request bodies of 33 MiB.
 
-# How long a node may take to start. A peer may have to rebuild its state from the blocks.
-startupSeconds: 21600
-
+# The container that runs the host gets the sum of its processes' resources.
 resources:
   ca: { requests: { cpu: 50m, memory: 64Mi } }
   peer: { requests: { cpu: 500m, memory: 512Mi } }

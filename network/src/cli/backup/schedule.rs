@@ -29,8 +29,11 @@ pub(in crate::cli) struct Schedule {
     /// How many scheduled backups are kept.
     #[arg(long, default_value_t = 5, value_name = "COUNT")]
     keep: usize,
+    /// Also upload each backup to the restic repository whose URL is in this file. Make that repository append-only.
+    #[arg(long, value_name = "FILE")]
+    restic_repository_file: Option<PathBuf>,
     /// Stop the schedule. Existing backups stay.
-    #[arg(long, conflicts_with_all = ["to", "passphrase_file"])]
+    #[arg(long, conflicts_with_all = ["to", "passphrase_file", "restic_repository_file"])]
     off: bool,
 }
 
@@ -55,12 +58,14 @@ impl Schedule {
             )
             .hint("run `carecord backup create` from a timer instead"));
         }
-        let settings = Settings::new(
+        let mut settings = Settings::new(
             session.dir(),
             [absolute(&to)?, absolute(&passphrase_file)?],
             self.every,
             self.keep,
         )?;
+        settings.restic_repository_file =
+            self.restic_repository_file.as_deref().map(absolute).transpose()?;
         let first = schedule::start(&session, &settings).await?;
         let value =
             json!({"schema": "carecord.backup-schedule/v1", "schedule": settings, "first": first});

@@ -26,7 +26,7 @@ impl Down {
         let dir = NetworkDir::new(&self.folder.dir)?;
         let _turn = bringup::take_turn(&dir, output).await?;
         let stopped = if self.nodes.is_empty() {
-            crate::consortium::shutdown::stop_with_services(&dir)?
+            crate::consortium::processes::stop_with_services(&dir)?
         } else {
             let file = dir.read()?;
             let named = self.nodes.iter().map(|name| file.own_node(name));

@@ -44,7 +44,7 @@ impl Remove {
                 &file,
                 "this is a consortium's host, and its data may be needed for years. If it has partners, leave with `carecord org leave` first. Then stop it with `carecord network down`, and delete its directory yourself",
             )?;
-            let stopped = crate::consortium::shutdown::stop_with_services(&dir)?;
+            let stopped = crate::consortium::processes::stop_with_services(&dir)?;
             unfinished::empty(&dir)?;
             stopped
         };

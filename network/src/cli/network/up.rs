@@ -8,9 +8,8 @@ use carecord_ca::attributes::PATIENT;
 use clap::Args;
 use serde_json::json;
 
-use crate::admin::configuring;
-use crate::base::connection_profile;
 use crate::base::topology::{Settings, Topology};
+use crate::base::{connection_profile, host_service};
 use crate::cli::host;
 use crate::cli::interrupt::wait_for_interrupt_or_hangup;
 use crate::cli::target::Folder;
@@ -70,7 +69,8 @@ struct Run {
 impl Up {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let dir = NetworkDir::new(&self.folder.dir)?;
-        if self.detach {
+        // The processes belong to the service, so Ctrl-C here must not stop them.
+        if self.detach || host_service::runs(dir.root()) {
             return self.start(&dir, output).await?.finish();
         }
         let mut interrupt = Box::pin(wait_for_interrupt_or_hangup());
@@ -87,7 +87,10 @@ impl Up {
         let _turn = bringup::take_turn(&dir, output).await?;
         if dir.has_network() {
             let step = output.step("stop");
-            step.done(&format!("{} nodes", crate::consortium::shutdown::stop_with_services(&dir)?));
+            step.done(&format!(
+                "{} nodes",
+                crate::consortium::processes::stop_with_services(&dir)?
+            ));
         }
         match started {
             Some(run) => run.finish(),
@@ -160,17 +163,8 @@ impl Up {
         bringup::start(file, timeout, output)
             .inspect_err(|it| after_failure(it, dir, file, output))?;
         let session = Session::open(dir.root())?;
-        for channel in &file.channels {
-            for node in configuring::nodes_of(&session, channel) {
-                if let Err(failure) = bringup::rejoin(&session, node, channel).await {
-                    output.note(&format!(
-                        "{} is not on channel {} yet: {}",
-                        node.name,
-                        channel.name,
-                        failure.cause()
-                    ));
-                }
-            }
+        for unjoined in bringup::rejoin_all(&session, None).await {
+            output.note(&unjoined.to_string());
         }
         for_applications(dir, output);
         show(dir, file, begun, output);

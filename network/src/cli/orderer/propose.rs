@@ -4,24 +4,19 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use carecord_proto::common::ConfigGroup;
-use carecord_wait::{holds, until};
 use clap::Args;
-use prost::Message;
 
 use crate::admin::configuring::{self, Current, Proposal, consenters};
-use crate::admin::participation;
 use crate::chain;
 use crate::cli::channel::proposed;
 use crate::cli::host;
 use crate::cli::target::Folder;
-use crate::codes::Code;
 use crate::consortium::enrolment;
-use crate::error::{Failure, Outcome};
+use crate::error::Outcome;
 use crate::host::bringup;
 use crate::host::quorum_recovery;
 use crate::output::Output;
 use crate::session::Session;
-use crate::state::NodeEntry;
 
 /// An update that is to be written.
 pub(super) struct Update<'a> {
@@ -79,7 +74,7 @@ impl Update<'_> {
             consenters::add(root, file, node)
         })?;
         bringup::start_node(file, node, self.patience, output)?;
-        self.join_anew(&session, node, &current).await?;
+        bringup::join_anew(&session, node, &current, self.patience).await?;
         proposed(&current, &proposal, self.out, output)
     }
 
@@ -127,24 +122,6 @@ impl Update<'_> {
         }
         let current = configuring::current(&session, channel, file.reader("")?).await?;
         Ok((Session::open(self.dir)?, current))
-    }
-
-    async fn join_anew(
-        &self,
-        session: &Session,
-        node: &NodeEntry,
-        current: &Current,
-    ) -> Outcome<()> {
-        if participation::is_on(session, node, &current.channel)? {
-            participation::remove(session, node, &current.channel)?;
-        }
-        until(self.patience, || async {
-            let is_removed = !participation::is_on(session, node, &current.channel)?;
-            let cause = "its old data has not been removed yet";
-            holds(is_removed, || Failure::new(Code::Participation, cause).at(&node.name))
-        })
-        .await?;
-        participation::join(session, node, &current.block.encode_to_vec())
     }
 }
 

@@ -98,6 +98,7 @@ fn check(session: &Session, charter: &Charter) -> Outcome<()> {
     };
     let parent = circle::parent(charter.channel())
         .ok_or_else(|| refused("this is a network file, not a circle's file"))?;
+    charter.check_for_founder()?;
     let main = configuration(session, parent)?;
     let (known, members) = (Member::all_of(&main), charter.members());
     let own = &session.file().reader("")?.organisation;

@@ -26,12 +26,17 @@ pub fn admit(
             .map_err(|it| it.hint("to readmit it with the same keys, add --again"))?;
     }
     organisation::admit(root, &newcomer.name, newcomer.transacting()?.group())?;
-    let Some((spec, consenter)) = newcomer.ordering()? else { return Ok(()) };
+    let_order(root, newcomer)
+}
+
+/// Makes the orderer of `member` a consenter, if it has one.
+pub(crate) fn let_order(root: &mut ConfigGroup, member: &Member) -> Outcome<()> {
+    let Some((spec, consenter)) = member.ordering()? else { return Ok(()) };
     root.groups
         .entry(ORDERER.to_owned())
         .or_default()
         .groups
-        .insert(newcomer.name.clone(), spec.group());
+        .insert(member.name.clone(), spec.group());
     consenters::edit(root, |all| {
         all.push(consenter);
         Ok(())

@@ -76,18 +76,16 @@ impl Charter {
             return Err(damaged(&"it has no block"));
         }
         let charter = Self::new(history, written.chaincodes);
-        if !charter.is_of_cards_alone() {
-            let cause = format!(
-                "its genesis block differs from the one that version {} derives from the members' descriptors",
-                env!("CARGO_PKG_VERSION")
-            );
-            let hint = format!(
-                "the file was changed, or comes from another version ({:?}). Draft it again",
-                written.version
-            );
-            return Err(Failure::new(Code::Unreadable, cause).at(path.display()).hint(hint));
+        // Only a draft names chaincodes. A running channel may have begun in any way, for example under Fabric.
+        if !charter.chaincodes.is_empty() && !charter.is_of_cards_alone(true) {
+            return Err(not_of_cards(&format!(" ({:?})", written.version)).at(path.display()));
         }
         Ok(charter)
+    }
+
+    /// For a member that the genesis block names. It has seen only the table of members, and no one else has judged the rest.
+    pub(crate) fn check_for_founder(&self) -> Outcome<()> {
+        if self.is_of_cards_alone(false) { Ok(()) } else { Err(not_of_cards("")) }
     }
 
     pub(crate) fn written(&self) -> Written {
@@ -127,9 +125,9 @@ impl Charter {
         &self.history[0]
     }
 
-    /// Whether a draft says nothing but what its table shows: no policy of the drafter's own, no chaincode that the words do not
-    /// cover. What members hand on later names no chaincodes.
-    fn is_of_cards_alone(&self) -> bool {
+    /// Whether the genesis block says nothing but what its table shows, and so has no policy of the drafter's own. With
+    /// `covers_chaincodes`, its fingerprint must also cover the file's chaincodes.
+    fn is_of_cards_alone(&self, covers_chaincodes: bool) -> bool {
         let first = self.first();
         let opened = block::envelopes(&first.block).first().and_then(|raw| open_envelope(raw).ok());
         let made = opened
@@ -150,6 +148,16 @@ impl Charter {
         };
         let says = |block: &Block| block::config_envelope(block).ok();
         again.header == first.block.header
-            || self.chaincodes.is_empty() && says(&again) == says(&first.block)
+            || !covers_chaincodes && says(&again) == says(&first.block)
     }
+}
+
+fn not_of_cards(other_version: &str) -> Failure {
+    let cause = format!(
+        "its genesis block differs from the one that version {} derives from the members' descriptors",
+        env!("CARGO_PKG_VERSION")
+    );
+    Failure::new(Code::Unreadable, cause).hint(format!(
+        "the file was changed, or comes from another version{other_version}. Draft it again"
+    ))
 }

@@ -152,6 +152,9 @@ impl Joining<'_> {
         let named = |it: &configuring::Current| {
             Member::all_of(&it.bundle).into_iter().find(|it| it.name == card.name)
         };
+        if history.iter().all(|config| named(config).is_some()) {
+            self.charter.check_for_founder()?;
+        }
         let cause = match history
             .iter()
             .rev()

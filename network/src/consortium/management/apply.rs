@@ -6,6 +6,7 @@ mod hosts;
 mod joining;
 mod local;
 mod membership;
+mod orderers;
 mod retention;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -119,7 +120,10 @@ impl<'a> Run<'a> {
         loop {
             let Round { seen, mut steps } = self.observe()?;
             conflicts::unconfirmed(self.own, &steps, &self.options.removals)?;
-            unused.retain(|name| steps.iter().all(|it| it.removes().as_ref() != Some(name)));
+            unused.retain(|name| {
+                let name = name.strip_prefix(membership::DESPITE_PATIENTS).unwrap_or(name);
+                steps.iter().all(|step| step.removes().as_deref() != Some(name))
+            });
             self.get_approval(&steps, &seen, &mut approved)?;
             steps.retain(|it| it.concerns(self.own));
             if !matches!(steps.first(), Some(Step::Join)) {
@@ -258,6 +262,8 @@ impl<'a> Run<'a> {
             Step::Join => Ok(()),
             Step::Await(member) => block_on(self.await_member(main, member)),
             Step::Admit(member) => block_on(self.admit(main, member, seen)),
+            Step::AddOrderer(member) => block_on(self.add_orderer(main, member)),
+            Step::RemoveOrderer(member) => block_on(self.remove_orderer(main, member)),
             Step::RemoveMember(name) => block_on(self.dismiss(main, name)),
             Step::Home { hospital, witnesses, .. } => {
                 block_on(self.home(main, hospital, witnesses, seen))

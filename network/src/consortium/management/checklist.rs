@@ -11,11 +11,11 @@ use serde::Serialize;
 
 use super::file::Host;
 use super::observed::{Observed, ObservedMember};
-use super::{Commands, portal, sources};
-use crate::base::supervisor;
+use super::{Commands, portal};
+use crate::base::{host_service, supervisor};
 use crate::consortium::further_host::own_peer;
+use crate::consortium::processes::launches;
 use crate::consortium::renewal;
-use crate::consortium::services::Service;
 use crate::error::Outcome;
 use crate::host::backup::schedule::Settings;
 use crate::host::backup::status::BackupStatus;
@@ -96,7 +96,8 @@ fn consortium(seen: &Observed) -> Vec<Item> {
 
 fn host(session: &Session) -> Outcome<Vec<Item>> {
     let (root, peer) = (session.dir().root(), own_peer(session.file())?);
-    let (host, units) = (Host::of_peer(&peer.address), unsupervised(session, &peer.organisation));
+    let host = Host::of_peer(&peer.address);
+    let unsupervised = unsupervised(session)?;
     let own = &session.file().organisation(&peer.organisation)?.msp_dir;
     let has_plain_key = ["ca", "tlsca"].iter().any(|it| has_plain_key(&own.with_file_name(it)));
     Ok(vec![
@@ -107,8 +108,11 @@ fn host(session: &Session) -> Outcome<Vec<Item>> {
         ),
         item(
             "supervisor",
-            units.is_empty(),
-            format!("hand these units to systemd: {}", units.join(" ")),
+            host_service::runs(root) || unsupervised.is_empty(),
+            format!(
+                "nothing restarts {}. Run `systemctl enable --now carecord`",
+                unsupervised.join(", ")
+            ),
         ),
         item(
             "DNS name",
@@ -133,24 +137,11 @@ fn host(session: &Session) -> Outcome<Vec<Item>> {
     ])
 }
 
-/// The systemd units of the processes that nothing would restart.
-fn unsupervised(session: &Session, own: &str) -> Vec<String> {
-    let dir = session.dir();
-    let nodes = session
-        .file()
-        .nodes
-        .iter()
-        .map(|it| (format!("carecord@{}", it.name), it.pid_file.clone()));
-    let portal = portal::of(dir).map(|it| (format!("carecord-portal@{own}"), it.pid_file()));
-    let syncs = sources::all(dir).into_iter().map(|it| {
-        (format!("carecord-sync@{}", it.name), Service::sync(dir, own, &it.name).pid_file())
-    });
-    nodes
-        .chain(portal)
-        .chain(syncs)
-        .filter(|it| !supervisor::manages(&it.1))
-        .map(|it| it.0)
-        .collect()
+/// The processes that have no unit of their own.
+fn unsupervised(session: &Session) -> Outcome<Vec<String>> {
+    let mut launches = launches(session.dir())?;
+    launches.retain(|launch| !supervisor::manages(&launch.pid_file));
+    Ok(launches.into_iter().map(|launch| launch.name).collect())
 }
 
 fn has_plain_key(directory: &Path) -> bool {
@@ -168,6 +159,7 @@ fn backups(dir: &NetworkDir) -> Outcome<Vec<Item>> {
     let Some(schedule) = Settings::load(dir)? else {
         return Ok(vec![item("backups", false, "add [backups] to the consortium file")]);
     };
+    let has_repository = schedule.restic_repository_file.is_some();
     let [target, own] = [&schedule.to, dir.root()].map(|it| it.metadata().ok().map(|it| it.dev()));
     Ok(vec![
         item(
@@ -185,8 +177,13 @@ fn backups(dir: &NetworkDir) -> Outcome<Vec<Item>> {
         ),
         item(
             "backup disk",
-            target.is_some() && target != own,
+            target.is_some() && (target != own || has_repository),
             format!("mount another machine's disk at {}", schedule.to.display()),
+        ),
+        item(
+            "immutable backups",
+            has_repository,
+            "this host can delete all its backups. Set `restic_repository_file` in [backups]",
         ),
     ])
 }

@@ -106,6 +106,8 @@ pub(super) fn with_later_changes(
             && matches!(
                 step,
                 Admit(_)
+                    | AddOrderer(_)
+                    | RemoveOrderer(_)
                     | Home { leaving: Some(_), .. }
                     | Jurisdiction(..)
                     | Retention(_)
@@ -129,6 +131,7 @@ pub(super) fn unconfirmed(own: Own<'_>, steps: &[Step<'_>], confirmed: &[String]
         let cause = format!("the file would {step}");
         let refusal = match step {
             Step::RemoveHost(member, _) => own.file.refuse(&member.hosts, cause),
+            Step::RemoveOrderer(member) => own.file.refuse(&member.orderer, cause),
             Step::RemoveMember(_) => own.file.refuse(&own.file.revision, cause),
             _ => own.file.refuse(&own.member.name, cause),
         };
@@ -150,13 +153,6 @@ fn fixed_properties(file: &Consortium, member: &Member, known: &ObservedMember) 
     if let Some(first) = known.hosts.first().filter(|it| *it != member.first_host()) {
         let refusal = file.refuse(&member.hosts, format!("the first host of {name} is {first}"));
         return Err(refusal.hint("list it first. To replace that machine, restore its backup on another under the same name"));
-    }
-    if known.orders != *member.orderer.get_ref() {
-        let refusal = file.refuse(
-            &member.orderer,
-            format!("the network has `orderer = {}` for {name}", known.orders),
-        );
-        return Err(refusal.hint("change a member's orderer as docs/operate/ordering-nodes.md describes, and then the file"));
     }
     match known.jurisdiction.as_ref().filter(|_| member.jurisdiction.is_none()) {
         Some(code) => Err(file.refuse(

@@ -122,6 +122,12 @@ fn backups(dir: &NetworkDir) -> Outcome<Option<Backups>> {
     Ok(Settings::load(dir)?.map(|it| {
         let passphrase_file =
             Some(it.passphrase_file).filter(|it| *it != Progress(dir).path(BACKUP_PASSPHRASE));
-        Backups { to: it.to, every: it.every, keep: it.keep, passphrase_file }
+        Backups {
+            to: it.to,
+            every: it.every,
+            keep: it.keep,
+            passphrase_file,
+            restic_repository_file: it.restic_repository_file,
+        }
     }))
 }

@@ -101,6 +101,7 @@ pub(crate) struct Backups {
     pub(crate) every: String,
     pub(crate) keep: usize,
     pub(crate) passphrase_file: Option<PathBuf>,
+    pub(crate) restic_repository_file: Option<PathBuf>,
 }
 
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
@@ -119,7 +120,12 @@ pub(crate) struct Own<'a> {
 
 impl Consortium {
     pub(crate) fn read(path: &Path) -> Outcome<Self> {
-        let bytes = read_at_most(path, FILE_BYTES_MAX).map_err(|it| Failure::file(path, &it))?;
+        Self::read_copy(path, path)
+    }
+
+    /// Reads `copy`, and names `path` in its failures.
+    pub(crate) fn read_copy(copy: &Path, path: &Path) -> Outcome<Self> {
+        let bytes = read_at_most(copy, FILE_BYTES_MAX).map_err(|it| Failure::file(path, &it))?;
         let not_text =
             || Failure::foreign(REFUSED, Exit::Usage, "this is not a text file").at(path.display());
         Self::parse(path, &carecord_sdk::fhir::read::text(&bytes).ok_or_else(not_text)?)
@@ -246,7 +252,11 @@ impl<'a> Own<'a> {
     }
 
     pub(crate) fn monitoring(self) -> Option<&'a Monitoring> {
-        self.member.monitoring.as_ref().or(self.file.monitoring.as_ref()).map(Spanned::get_ref)
+        self.monitoring_table().map(Spanned::get_ref)
+    }
+
+    pub(crate) fn monitoring_table(self) -> Option<&'a Spanned<Monitoring>> {
+        self.member.monitoring.as_ref().or(self.file.monitoring.as_ref())
     }
 }
 

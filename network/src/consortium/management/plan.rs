@@ -16,6 +16,8 @@ pub(super) enum Step<'a> {
     Join,
     Await(&'a Member),
     Admit(&'a Member),
+    AddOrderer(&'a Member),
+    RemoveOrderer(&'a Member),
     Home {
         hospital: &'a Member,
         witnesses: BTreeSet<String>,
@@ -51,6 +53,11 @@ pub(super) fn shared<'a>(own: Own<'a>, seen: &Observed, progress: Progress<'_>) 
         match known {
             None if !seen.members.is_empty() => steps.push(Step::Admit(member)),
             Some(known) if known.kind.is_none() => steps.push(Step::Await(member)),
+            _ => {}
+        }
+        match (known.map(|known| known.orders), *member.orderer.get_ref()) {
+            (Some(false), true) => steps.push(Step::AddOrderer(member)),
+            (Some(true), false) => steps.push(Step::RemoveOrderer(member)),
             _ => {}
         }
         steps.extend(home(own, seen, member));
@@ -135,6 +142,7 @@ pub(super) fn local<'a>(
 
 fn is_scheduled(wanted: &Backups, set: &Settings) -> bool {
     (&wanted.to, &wanted.every, wanted.keep) == (&set.to, &set.every, set.keep)
+        && wanted.restic_repository_file == set.restic_repository_file
         && wanted.passphrase_file.as_ref().is_none_or(|it| *it == set.passphrase_file)
 }
 
@@ -147,7 +155,8 @@ impl Step<'_> {
         match self {
             Self::Join => 0,
             Self::Await(_) => 1,
-            Self::Admit(_) => 2,
+            // One stage, because Raft may accept an addition only after the removal of a dead orderer.
+            Self::Admit(_) | Self::AddOrderer(_) | Self::RemoveOrderer(_) => 2,
             Self::Home { .. } | Self::Circle(_) | Self::Jurisdiction(..) | Self::Retention(_) => 3,
             Self::RemoveHost(..) => 4,
             Self::RecordRevision => 6,
@@ -194,6 +203,7 @@ impl Step<'_> {
         match self {
             Self::RemoveHost(_, host) => Some(host.to_string()),
             Self::RemoveMember(name) | Self::RemoveSource(name) => Some(name.clone()),
+            Self::RemoveOrderer(member) => Some(format!("orderer@{}", member.name())),
             Self::Portal(_, lost) => lost.clone(),
             Self::RemovePortal => Some("portal".to_owned()),
             Self::RemoveBackups => Some("backups".to_owned()),
@@ -244,6 +254,10 @@ impl fmt::Display for Step<'_> {
             Self::Join => write!(f, "start this host's nodes on the main channel"),
             Self::Await(member) => write!(f, "let {} join", member.name()),
             Self::Admit(it) => write!(f, "add the member {} at {}", it.name(), it.first_host()),
+            Self::AddOrderer(member) => write!(f, "let {} order the main channel", member.name()),
+            Self::RemoveOrderer(member) => {
+                write!(f, "take the orderer of {} off the main channel", member.name())
+            }
             Self::Home { hospital, witnesses, leaving } => {
                 let witnesses = Vec::from_iter(witnesses.iter().cloned()).join(" and ");
                 write!(
@@ -288,7 +302,11 @@ impl fmt::Display for Step<'_> {
                 write!(f, "stop synchronising {name}, and keep its records")
             }
             Self::Backups(it) => {
-                write!(f, "back up to {:?} every {}, and keep {}", it.to, it.every, it.keep)
+                write!(f, "back up to {:?} every {}, and keep {}", it.to, it.every, it.keep)?;
+                let mut files = it.restic_repository_file.iter();
+                files.try_for_each(|file| {
+                    write!(f, ", and upload to the restic repository in {file:?}")
+                })
             }
             Self::RemoveBackups => write!(f, "stop the scheduled backups"),
             Self::Monitoring(it) => {

@@ -7,6 +7,7 @@ use std::time::Duration;
 use super::file::Ehr;
 use super::progress::Progress;
 use super::{Commands, waiting};
+use crate::base::launch::{self, Launch};
 use crate::base::process::Process;
 use crate::base::supervisor;
 use crate::consortium::services::{self, Service};
@@ -80,12 +81,16 @@ pub(super) fn configure(commands: Commands<'_>, wanted: &Ehr) -> Outcome<()> {
     }
 }
 
+/// The settings are written first, because a supervisor may start the process as soon as it has ended.
 fn restart_with(dir: &NetworkDir, ehr: &Ehr) -> Outcome<()> {
-    end(&service(dir, &ehr.name)?)?;
     replace_file(
         &path(dir, &ehr.name),
         toml::to_string(ehr).expect("it was read from TOML").as_bytes(),
     )?;
+    let service = service(dir, &ehr.name)?;
+    if let Some(process) = Process::of_file(&service.pid_file()) {
+        process.stop(&service.name, STOP_TIMEOUT)?;
+    }
     start(dir, &ehr.name)
 }
 
@@ -119,10 +124,17 @@ fn start(dir: &NetworkDir, name: &str) -> Outcome<()> {
         pid_file if supervisor::manages(&pid_file) => {
             Err(waiting(format!("the unit carecord-sync@{name} must start it")))
         }
-        pid_file => {
-            services::start(dir, &["sync", "--name", name], &dir.log(&service.name), &pid_file)
-        }
+        _ => services::start(&launch_of(dir, name)?),
     }
+}
+
+pub(crate) fn launches(dir: &NetworkDir) -> Outcome<Vec<Launch>> {
+    all(dir).iter().map(|ehr| launch_of(dir, &ehr.name)).collect()
+}
+
+fn launch_of(dir: &NetworkDir, name: &str) -> Outcome<Launch> {
+    let service = service(dir, name)?;
+    Ok(service.launch(&["sync", "--name", name], service.pid_file()))
 }
 
 fn stop(dir: &NetworkDir, name: &str) -> Outcome<()> {
@@ -130,11 +142,7 @@ fn stop(dir: &NetworkDir, name: &str) -> Outcome<()> {
     if supervisor::would_restart(&service.pid_file()) {
         return Err(supervisor::cannot_stop(&format!("carecord-sync@{name}")).at(&service.name));
     }
-    end(&service)
-}
-
-fn end(service: &Service) -> Outcome<()> {
-    Process::of_file(&service.pid_file()).map_or(Ok(()), |it| it.stop(&service.name, STOP_TIMEOUT))
+    launch::stop(&service.name, &service.pid_file(), STOP_TIMEOUT)
 }
 
 fn service(dir: &NetworkDir, name: &str) -> Outcome<Service> {

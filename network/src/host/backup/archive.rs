@@ -9,11 +9,14 @@ use super::manifest::Manifest;
 use super::sources::{self, Kind};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::state::NetworkFile;
 
 pub(super) const NETWORK_FILE: &str = "network.json";
 /// What belongs to this machine or to a running process, or is copied in another way.
-const LEFT_OUT: [&str; 15] = [
+const LEFT_OUT: [&str; 17] = [
     "logs",
+    "restic-cache",
+    "service.lock",
     "unfinished",
     "nodes/*/data",
     "nodes/*/chain.tmp",
@@ -70,6 +73,16 @@ impl<W: Write> Archive<W> {
             }
         }
         Ok(())
+    }
+
+    /// Adds a `network.json` other than the directory's.
+    pub(super) fn add_network_file(&mut self, file: &NetworkFile) -> Outcome<()> {
+        let json =
+            serde_json::to_vec(file).map_err(|error| Failure::new(Code::BackupCopy, error))?;
+        let mut header = tar::Header::new_gnu();
+        header.set_size(json.len() as u64);
+        let appended = self.tar.append_data(&mut header, NETWORK_FILE, json.as_slice());
+        appended.map_err(|error| Failure::new(Code::BackupCopy, error))
     }
 
     pub(super) fn finish(self) -> Outcome<()> {

@@ -100,6 +100,7 @@ pub fn restore_host(from: &Path, to: &Path, passphrase: &str) -> Outcome<Restore
     let failed = |error: std::io::Error| Failure::file(dir.root(), &error);
     let file = archive::unpack(archive, dir.root()).map_err(failed)?;
     let mut file = serde_json::from_slice(&file).map_err(|error| damaged(from, error))?;
+    super::key_copies::restore(&dir, &mut file, (from, &manifest), passphrase)?;
     prepare_host(&dir, &mut file, &manifest)?;
     super::unfinished::mark(&dir)?;
     super::status::record(&dir, &manifest)?;

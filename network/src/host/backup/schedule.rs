@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Job, Listed, back_up_host, draft, readable, status, verify};
+use super::{Job, Listed, back_up_host, draft, key_copies, readable, restic, status, verify};
 use crate::admin::vault_check::Check;
 use crate::base::phrase_encryption::passphrase;
 use crate::codes::Code;
@@ -15,6 +15,8 @@ use crate::session::Session;
 use crate::state::{NetworkDir, read_text, remove_if_present, replace_file};
 
 pub(crate) const INTERVAL_MIN_S: i64 = 10;
+/// The first upload to a restic repository sends the whole ledger.
+const UPLOAD_TIMEOUT: Duration = Duration::from_secs(24 * 3_600);
 
 /// The content of `backup.toml`.
 #[derive(Serialize, Deserialize)]
@@ -26,6 +28,9 @@ pub(crate) struct Settings {
     pub(crate) passphrase_file: PathBuf,
     pub(crate) every: String,
     pub(crate) keep: usize,
+    /// The URL is in a file because it can contain a password.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) restic_repository_file: Option<PathBuf>,
 }
 
 impl Settings {
@@ -40,7 +45,7 @@ impl Settings {
             .ok()
             .flatten()
             .map_or_else(|| hex::encode(rand::random::<[u8; 8]>()), |it| it.id);
-        Self { id, to, passphrase_file, every, keep }.checked()
+        Self { id, to, passphrase_file, every, keep, restic_repository_file: None }.checked()
     }
 
     pub(crate) fn load(dir: &NetworkDir) -> Outcome<Option<Self>> {
@@ -66,6 +71,21 @@ impl Settings {
     fn prepare_target(&self) -> Outcome<()> {
         std::fs::create_dir_all(&self.to).map_err(|error| Failure::file(&self.to, &error))?;
         replace_file(&self.marker(), b"")
+    }
+
+    /// An unmounted volume must not be replaced by a directory on the disk below it.
+    pub(super) fn require_target(&self) -> Outcome<()> {
+        if self.marker().exists() {
+            return Ok(());
+        }
+        Err(Failure::new(Code::BackupCopy, "the directory for backups is missing, or was emptied")
+            .at(self.to.display())
+            .hint("mount its volume, or run `carecord backup schedule` again"))
+    }
+
+    /// The directory of this schedule's [`key_copies`], beside the backups in `parent`.
+    pub(super) fn key_copies(&self, parent: &Path) -> PathBuf {
+        parent.join(format!(".keys-{}", self.id))
     }
 
     fn marker(&self) -> PathBuf {
@@ -114,6 +134,7 @@ pub(crate) async fn start(session: &Session, settings: &Settings) -> Outcome<Pat
     let (path, _alone) = (dir.backup_schedule(), lock(dir).await?);
     let earlier = path.exists().then(|| read_text(&path)).transpose()?;
     settings.prepare_target()?;
+    restic::prepare(dir, settings)?;
     // The first backup must contain the schedule, or a host that is restored from it would take no more.
     settings.save(dir)?;
     let first = take(session, settings).await;
@@ -125,15 +146,8 @@ pub(crate) async fn start(session: &Session, settings: &Settings) -> Outcome<Pat
 
 /// Takes and verifies one backup, and returns its directory. Older ones are deleted only after that.
 pub(crate) async fn take(session: &Session, settings: &Settings) -> Outcome<PathBuf> {
-    // An unmounted volume must not be replaced by a directory on the disk below it.
-    if !settings.marker().exists() {
-        return Err(Failure::new(
-            Code::BackupCopy,
-            "the directory for backups is missing, or was emptied",
-        )
-        .at(settings.to.display())
-        .hint("mount its volume, or run `carecord backup schedule` again"));
-    }
+    settings.require_target()?;
+    let key_copies = key_copies::waiting(session.dir(), settings)?;
     let (missing_records, is_checked) =
         Check { node: None, repair: true }.count_missing(session).await;
     if !is_checked {
@@ -149,16 +163,24 @@ pub(crate) async fn take(session: &Session, settings: &Settings) -> Outcome<Path
         return draft::discard(&folder).and(Err(failure));
     }
     expired(settings, &folder)?.iter().try_for_each(|it| draft::discard(it))?;
+    // An incomplete backup may be the only copy of everything else, so it is uploaded too.
+    restic::upload(session.dir(), settings, &folder, "host", UPLOAD_TIMEOUT)?;
     manifest.require_all_records(&folder)?;
+    let oldest = own_backups(settings)?.iter().map(|listed| listed.manifest.sequence).min();
+    key_copies::settle(settings, &key_copies, manifest.sequence, oldest.unwrap_or(0))?;
     status::record_scheduled(session.dir(), &manifest, &folder).map(|()| folder)
+}
+
+fn own_backups(settings: &Settings) -> Outcome<Vec<Listed>> {
+    let is_own = |listed: &Listed| listed.manifest.schedule.as_ref() == Some(&settings.id);
+    Ok(readable(&settings.to)?.filter(is_own).collect())
 }
 
 /// All of this schedule's backups but the newest `keep` complete ones. An incomplete one stays only while it is the newest of all.
 ///
 /// The backup that was just `taken` is the newest whatever the others say, so it never expires.
 fn expired(settings: &Settings, taken: &Path) -> Outcome<Vec<PathBuf>> {
-    let is_own = |listed: &Listed| listed.manifest.schedule.as_ref() == Some(&settings.id);
-    let mut own = Vec::from_iter(readable(&settings.to)?.filter(is_own));
+    let mut own = own_backups(settings)?;
     own.sort_by_key(|listed| {
         let is_taken = listed.folder.file_name() == taken.file_name();
         std::cmp::Reverse((is_taken, listed.manifest.order()))
@@ -185,6 +207,7 @@ mod tests {
             passphrase_file: PathBuf::new(),
             every: "1h".to_owned(),
             keep: 2,
+            restic_repository_file: None,
         }
     }
 

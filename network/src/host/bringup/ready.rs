@@ -7,7 +7,7 @@
 use std::time::{Duration, Instant};
 
 use carecord_health::home;
-use carecord_wait::{NotYet, until};
+use carecord_wait::{NotYet, holds, until};
 use prost::Message;
 
 use crate::admin::configuring;
@@ -102,6 +102,40 @@ async fn take_all_in(session: &Session, channel: &ChannelEntry) -> Outcome<()> {
     outcome
 }
 
+/// A node that is not on one of its channels yet.
+#[derive(PartialEq)]
+pub(crate) struct Unjoined {
+    node: String,
+    channel: String,
+    cause: String,
+}
+
+impl std::fmt::Display for Unjoined {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{} is not on channel {} yet: {}", self.node, self.channel, self.cause)
+    }
+}
+
+/// Rejoins the directory's nodes to all their channels, or `only` those that an earlier call has returned.
+pub(crate) async fn rejoin_all(session: &Session, only: Option<&[Unjoined]>) -> Vec<Unjoined> {
+    let mut unjoined = Vec::new();
+    for channel in &session.file().channels {
+        for node in configuring::nodes_of(session, channel) {
+            let is_this = |one: &Unjoined| one.node == node.name && one.channel == channel.name;
+            if only.is_none_or(|only| only.iter().any(is_this))
+                && let Err(failure) = rejoin(session, node, channel).await
+            {
+                unjoined.push(Unjoined {
+                    node: node.name.clone(),
+                    channel: channel.name.clone(),
+                    cause: failure.cause().to_owned(),
+                });
+            }
+        }
+    }
+    unjoined
+}
+
 /// Joins an orderer or peer to a channel whose data it has lost.
 pub(crate) async fn rejoin(
     session: &Session,
@@ -133,4 +167,23 @@ pub(crate) async fn take_in(
     }
     let block = configuring::join_block(session, channel, node).await?;
     participation::join(session, node, &block.encode_to_vec())
+}
+
+/// Joins an orderer that is about to be added. Its data of an earlier life go first, so that it cannot take over old votes.
+pub(crate) async fn join_anew(
+    session: &Session,
+    node: &NodeEntry,
+    current: &configuring::Current,
+    timeout: Duration,
+) -> Outcome<()> {
+    if participation::is_on(session, node, &current.channel)? {
+        participation::remove(session, node, &current.channel)?;
+    }
+    until(timeout, || async {
+        let is_removed = !participation::is_on(session, node, &current.channel)?;
+        let cause = "its old data has not been removed yet";
+        holds(is_removed, || Failure::new(Code::Participation, cause).at(&node.name))
+    })
+    .await?;
+    participation::join(session, node, &current.block.encode_to_vec())
 }

@@ -1,15 +1,15 @@
 //! `up`: one process per node, each waited for until it is healthy.
 
+use std::ffi::OsString;
 use std::time::{Duration, Instant};
 
-use carecord_ca::service::PASSPHRASE_VARIABLE;
 use carecord_monitoring::otlp;
 use carecord_wait::{NotYet, holds, until_blocking};
 
-use super::{health, lost_chain, moves};
+use super::{health, moves};
 use crate::admin::ca_client::ca_of;
 use crate::base::background::directory_of;
-use crate::base::detached::{self, Started};
+use crate::base::launch::{Launch, Starting};
 use crate::base::node_config::NodeConfig;
 use crate::base::process::Process;
 use crate::codes::Code;
@@ -33,9 +33,10 @@ pub fn start(file: &NetworkFile, patience: Duration, output: Output) -> Outcome<
     let waiting = waiting(file);
     // Before anything runs, since the remedy gives the nodes other addresses.
     waiting.iter().try_for_each(|node| moves::check_free(file, node))?;
-    lost_chain::restore(file, &waiting, output)?;
     let step = output.step("nodes");
-    let started = Vec::from_iter(waiting.iter().map(|node| spawn(node)));
+    let started = Vec::from_iter(
+        waiting.iter().map(|node| check(node).and_then(|()| launch_of(node).start())),
+    );
     let (deadline, mut failed) = (Instant::now() + patience, Vec::new());
     for (node, started) in waiting.iter().zip(started) {
         step.progress(&format!("waiting for {}", node.name));
@@ -104,18 +105,23 @@ fn signs_with_ca_keys(node: &NodeEntry) -> bool {
     node.role == super::cas::ROLE || file.is_some_and(|it| ca_of(&it, &node.organisation).is_err())
 }
 
-fn spawn(node: &NodeEntry) -> Outcome<Started> {
-    check(node)?;
-    let mut command = detached::command(["node", "run", &node.role, "--config"])?;
-    command.arg(&node.config_file);
-    command.args(otlp::address().into_iter().flat_map(|address| ["--otlp", address]));
-    if !signs_with_ca_keys(node) {
-        command.env_remove(PASSPHRASE_VARIABLE);
+pub(crate) fn launch_of(node: &NodeEntry) -> Launch {
+    let mut arguments = Vec::from(["node", "run", &node.role, "--config"].map(OsString::from));
+    arguments.push(node.config_file.clone().into());
+    if let Some(address) = otlp::address() {
+        arguments.extend(["--otlp", address].map(OsString::from));
     }
-    Started::spawn(&node.name, command, &node.log_file, &node.pid_file)
+    Launch {
+        name: node.name.clone(),
+        role: node.role.clone(),
+        arguments,
+        pid_file: node.pid_file.clone(),
+        log: node.log_file.clone(),
+        signs_with_ca_keys: signs_with_ca_keys(node),
+    }
 }
 
-fn wait_healthy(node: &NodeEntry, mut started: Started, deadline: Instant) -> Outcome<()> {
+fn wait_healthy(node: &NodeEntry, mut started: Starting, deadline: Instant) -> Outcome<()> {
     until_blocking(deadline, || {
         // Before it is ready, the answer at its address may be that of another network's node.
         let is_own_answer = started.is_ready()?;
@@ -128,6 +134,10 @@ fn wait_healthy(node: &NodeEntry, mut started: Started, deadline: Instant) -> Ou
             return Err(failure.at(&node.name).into());
         }
         let slow = Failure::new(Code::NodeSlow, format!("not healthy in time: {reason}"));
-        Err(NotYet(slow.at(&node.name).hint(format!("its log is {}", node.log_file.display()))))
+        let hint = match started {
+            Starting::Detached(_) => format!("its log is {}", node.log_file.display()),
+            Starting::InService { .. } => "`journalctl -u carecord` shows its log".to_owned(),
+        };
+        Err(NotYet(slow.at(&node.name).hint(hint)))
     })
 }

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use crate::base::process::{End, Process};
-use crate::base::supervisor;
+use crate::base::{host_service, supervisor};
 use crate::error::Outcome;
 use crate::state::{NetworkFile, NodeEntry};
 
@@ -20,6 +20,7 @@ pub fn stop_nodes(nodes: &[&NodeEntry]) -> Outcome<usize> {
     if let Some(node) = nodes.iter().find(|node| supervisor::would_restart(&node.pid_file)) {
         return Err(supervisor::cannot_stop(&format!("carecord@{}", node.name)).at(&node.name));
     }
+    nodes.iter().try_for_each(|node| host_service::release(&node.pid_file))?;
     let mut running = Vec::new();
     for role in ["peer", "orderer", "ca"] {
         for node in nodes.iter().filter(|node| node.role == role) {

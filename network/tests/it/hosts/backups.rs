@@ -336,7 +336,8 @@ fn a_rotated_key_is_backed_up_at_once_and_a_restore_without_it_says_so() {
     std::thread::sleep(std::time::Duration::from_secs(1)); // a backup is named after its second
     hosts.run("A", "key rotate --as nora");
     hosts.until(|| !hosts.path("A/backup-lacks-key").exists());
-    assert_eq!(hosts.run("A", "backup list --in b")["backups"].as_array().unwrap().len(), 2);
+    // One before the key is used, and one of the finished rotation.
+    assert_eq!(hosts.run("A", "backup list --in b")["backups"].as_array().unwrap().len(), 3);
 
     let first = first.as_str().unwrap();
     hosts.run("", &format!("backup restore --from {first} --to old --passphrase-file passphrase"));

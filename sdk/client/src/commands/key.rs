@@ -10,6 +10,7 @@ use carecord_sdk::Effect;
 use carecord_sdk::health::calls;
 use carecord_sdk::health::{approve_recovery, recovery, start_recovery};
 use carecord_sdk::wrap::EncryptionKey;
+use carecord_wait::{holds, until};
 use clap::{Args, Subcommand};
 
 use crate::codes::Code;
@@ -23,6 +24,9 @@ use crate::output::Output;
 use crate::session::{from_sdk, retry};
 use crate::state::{NetworkDir, UserEntry};
 use crate::wallet::{Wallet, key_hash, known_id};
+
+/// How long a rotation waits for the backup of its new key.
+const BACKUP_TIMEOUT: Duration = Duration::from_secs(3_600);
 
 /// What it is called that no vault has a key for the caller.
 pub(super) const NO_KEY: &str = "CR-VLT-031";
@@ -115,9 +119,9 @@ async fn rotate(me: &Acting, _: Nothing) -> Outcome<()> {
     // With the key that holds now: another exchange may have come between.
     let me = &Acting { person: me.session.person(&me.user, &me.channel)?, ..me.clone() };
     let next = Wallet::next(&me.user)?;
-    // An interrupted rotation may have wrapped records for the new key already.
     if me.session.dir().backup_schedule().exists() {
         request_backup(me)?;
+        await_backup(me).await?;
     }
     if Wallet::open(&me.user)?.has(&next) {
         me.note("an exchange that was interrupted is brought to its end; for a further key, run this again");
@@ -153,6 +157,16 @@ fn request_backup(me: &Acting) -> Outcome<()> {
     }
     me.note("back up this directory now. Earlier backups lack the new key, and your records do not open without it");
     Ok(())
+}
+
+/// No record is wrapped for the next key before a backup has it.
+async fn await_backup(me: &Acting) -> Outcome<()> {
+    me.note("waiting for a backup of the new key");
+    let late = || {
+        Failure::new(Code::Waiting, "no scheduled backup has the new key yet")
+            .hint("your key is unchanged. Repeat the command when `carecord network status` shows the backup")
+    };
+    until(BACKUP_TIMEOUT, || async { holds(!me.session.dir().backup_lacks_key(), late) }).await
 }
 
 /// Vaults keep what is sealed to the last two keys: nothing may be left that only the former one opens.

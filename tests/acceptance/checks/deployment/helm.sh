@@ -53,13 +53,8 @@ keep_running() {
   done
 }
 
-probe() {
-  if [ "$(field "$1" ".$2.exec")" = null ]; then
-    curl -fsS "http://127.0.0.1:$(field "$1" ".$2.httpGet | \"\(.port)\(.path)\"")" > /dev/null
-  else
-    (in_container "$1" ".$2.exec.command[]")
-  fi
-}
+is_ready() { curl -fsS "http://127.0.0.1:$(field host '.readinessProbe.httpGet | "\(.port)\(.path)"')" > /dev/null; }
+is_in_service() { [ "$(ps -o ppid= -p "$(reported "$1" pid)" | xargs)" = "$(tail -n 1 "$WORK/host.started")" ]; }
 
 start_pod() {
   loops=()
@@ -68,10 +63,7 @@ start_pod() {
     keep_running "$name" &
     loops+=($!)
   done
-  for name in $(names containers); do
-    eventually probe "$name" startupProbe
-    eventually probe "$name" livenessProbe
-  done
+  for name in ca peer orderer; do eventually is_in_service $name; done
 }
 
 delete_pod() {
@@ -89,14 +81,14 @@ start_api_server
 refused 'violates PodSecurity "restricted' install --set-json 'extraContainers=[{"name": "unconfined", "image": "busybox"}]'
 install --set maintenance=true
 install --set-json 'extraVolumes=[{"name": "backups", "emptyDir": {}}],extraVolumeMounts=[{"name": "backups", "mountPath": "/backups"}]'
-[ "$(field peer '.volumeMounts[-1].mountPath')" = /backups ]
+[ "$(field host '.volumeMounts[-1].mountPath')" = /backups ]
 install --set organisation.orderer=false,service.type=ClusterIP,caPassphraseSecret=ca
-[ "$(names containers | xargs)" = "ca peer" ]
+[ "$(field host '.resources.requests | .cpu + " " + .memory')" = "550m 603979776" ]
 
 install
 start_pod
-CARECORD_SUPERVISED=1 join_network
-for name in ca peer orderer; do is_supervised $name; done
+join_network
+for name in ca peer orderer; do is_in_service $name; done
 delete_pod
 
 code_block kubernetes.md yaml 2 >> values.yaml
@@ -104,11 +96,10 @@ install
 mkdir -p etc/carecord
 kubectl get secret ledger-portal -o json | jq -r '.data["portal.toml"] | @base64d' > etc/carecord/portal.toml
 start_pod
-eventually probe portal readinessProbe
+eventually is_ready
 eventually carecord network status
-for name in $(names containers); do grep -q INFO "$name.out"; done
+for name in ca peer orderer portal-HospitalA; do grep -q "^$name: .*INFO" host.out; done
 kill -STOP "$(reported peer pid)"
-refused peer probe peer livenessProbe
-probe portal readinessProbe
+is_ready
 kubectl get service ledger-portal -o json | jq -e .spec.publishNotReadyAddresses
-echo "$(kube-apiserver --version) admitted the pod under \"restricted\"; as local processes, $(names containers | xargs) joined a channel and passed their probes"
+echo "$(kube-apiserver --version) admitted the pod under \"restricted\"; as a local process, its container joined a channel and served the portal"

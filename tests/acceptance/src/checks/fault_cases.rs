@@ -50,6 +50,7 @@ pub(super) const CHECKS: &[Check] = &[
     cases!("faults-benefits", "claims", "faults/benefits", 11),
     cases!("faults-durability", "operations", "faults/durability", 12),
     cases!("faults-uptime", "operations", "faults/uptime", 6),
+    cases!("faults-host", "operations", "faults/host", 3),
     cases!("faults-commands", "manual", "faults/commands", 3),
     cases!("faults-ci", "fabric", "faults/ci", 4),
     cases!("cases", "outside", "cases", 21),

@@ -58,6 +58,7 @@ const OTHER_VARIABLES: &str = "These variables have no option:
 | Variable | Description |
 |---|---|
 | `CARECORD_SUPERVISED` | If set, a supervisor other than systemd restarts this node, portal or synchronisation. |
+| `CA__NAME`, `PEER__NAME`, `ORDERER__NAME`, `PORTAL__NAME`, `SYNC__NAME` | `network run` and `network up` give this variable only to processes of that kind, as `NAME`. |
 | `CARECORD_LOG_STDOUT` | If set, nodes and portals log to standard output instead of standard error. |
 | `CARECORD_PKCS11_TOKEN` | URI of the PKCS#11 token in which new signing keys of CAs and nodes are generated. |
 | `CARECORD_CA_PASSPHRASE` | Passphrase of a CA's encrypted keys, if its configuration names no `passphrase_file`. |

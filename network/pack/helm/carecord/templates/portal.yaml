@@ -25,7 +25,7 @@ metadata:
   name: {{ .Release.Name }}-portal
   labels: {{- include "carecord.labels" . | nindent 4 }}
 spec:
-  publishNotReadyAddresses: true # The pod is not ready while its peer restarts.
+  publishNotReadyAddresses: true
   selector: {{- include "carecord.labels" . | nindent 4 }}
   ports:
     - { name: http, port: 8080 }

@@ -14,7 +14,7 @@ spec:
   loadBalancerSourceRanges: {{ toJson .Values.service.sourceRanges }}
   externalTrafficPolicy: Local # Nodes limit connections by the caller's address.
   {{- end }}
-  publishNotReadyAddresses: true # One restarting container must not cut off the other nodes.
+  publishNotReadyAddresses: true # A portal that is not ready must not cut off the nodes.
   selector: {{- include "carecord.labels" . | nindent 4 }}
   ports:
     - { name: peer, port: 7051 }

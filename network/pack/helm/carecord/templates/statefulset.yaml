@@ -19,11 +19,11 @@ spec:
     metadata:
       labels: {{- include "carecord.labels" . | nindent 8 }}
       annotations:
-        kubectl.kubernetes.io/default-container: {{ ternary "maintenance" "ca" .Values.maintenance }}
+        kubectl.kubernetes.io/default-container: {{ ternary "maintenance" "host" .Values.maintenance }}
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      shareProcessNamespace: true # Commands find and restart the nodes by their pid files.
+      shareProcessNamespace: true # The first process of the pod then reaps what a killed node leaves behind.
       terminationGracePeriodSeconds: 60
       imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
@@ -70,45 +70,21 @@ spec:
           command: [/exchange/sleep, infinity]
           {{- include "carecord.container" (list . "ca") | nindent 10 }}
         {{- else }}
-        {{- range $node := compact (list "ca" "peer" (ternary "orderer" "" $organisation.orderer)) }}
-        - name: {{ $node }}
-          args: [node, run, --config=/var/lib/carecord/host/nodes/{{ $node }}/node.toml]
-          {{- include "carecord.container" (list $ $node) | nindent 10 }}
-          # The operations service listens on loopback, where the kubelet cannot reach it.
-          startupProbe:
-            exec: { command: [carecord, node, health, {{ $node }}, --live] }
-            periodSeconds: 5
-            timeoutSeconds: 5
-            failureThreshold: {{ div $.Values.startupSeconds 5 | max 1 }}
-          livenessProbe:
-            exec: { command: [carecord, node, health, {{ $node }}, --live] }
-            periodSeconds: 20
-            timeoutSeconds: 10
-            failureThreshold: 6
-        {{- end }}
-        {{- if .Values.portal.enabled }}
-        - name: portal
-          args: [portal, run, {{ quote $name }}]
-          {{- include "carecord.container" (list . "portal") | nindent 10 }}
+        # It restarts a node that ends, hangs or is stuck, so it needs no liveness probe.
+        - name: host
+          args: [network, run]
+          {{- include "carecord.container" (list . "host") | nindent 10 }}
+          {{- if .Values.portal.enabled }}
           {{- with .Values.portal.envSecret }}
           envFrom:
-            - secretRef: { name: {{ quote . }} }
+            - prefix: PORTAL__
+              secretRef: { name: {{ quote . }} }
           {{- end }}
-          startupProbe:
-            httpGet: { path: /, port: 8080 }
-            periodSeconds: 5
-            failureThreshold: 60
-          # Not /healthz: restarting the portal does not bring the ledger back.
-          livenessProbe:
-            httpGet: { path: /, port: 8080 }
-            periodSeconds: 20
-            timeoutSeconds: 10
-            failureThreshold: 6
-          # Not /healthz either: patients must be able to revoke while the peer is down.
+          # Not /healthz: patients must be able to revoke while the peer is down.
           readinessProbe:
             httpGet: { path: /, port: 8080 }
             timeoutSeconds: 8
-        {{- end }}
+          {{- end }}
         {{- range .Values.extraContainers }}
         - {{ toJson . }}
         {{- end }}

@@ -21,8 +21,13 @@ impl Run<'_> {
             };
         let (to, passphrase, keep) =
             (wanted.to.to_string_lossy(), passphrase.to_string_lossy(), wanted.keep.to_string());
-        let place = ["backup", "schedule", "--to", &to, "--passphrase-file", &passphrase];
-        self.commands.run(&[&place[..], &["--every", &wanted.every, "--keep", &keep]].concat())
+        let mut line = vec!["backup", "schedule", "--to", &to, "--passphrase-file", &passphrase];
+        line.extend(["--every", &wanted.every, "--keep", &keep]);
+        let repository = wanted.restic_repository_file.as_ref().map(|file| file.to_string_lossy());
+        if let Some(file) = &repository {
+            line.extend(["--restic-repository-file", file]);
+        }
+        self.commands.run(&line)
     }
 
     pub(super) fn remind_of_passphrase(&self) {

@@ -17,6 +17,9 @@ use crate::consortium::management::observed::Observed;
 use crate::consortium::management::waiting;
 use crate::error::Outcome;
 
+/// `--remove home@NAME` confirms that a hospital is removed although patients still live on its home channel.
+pub(super) const DESPITE_PATIENTS: &str = "home@";
+
 impl Run<'_> {
     pub(super) async fn await_member(&mut self, main: Main<'_>, member: &Member) -> Outcome<()> {
         self.offer_network(history(main).await?)?;
@@ -60,12 +63,17 @@ impl Run<'_> {
 
     pub(super) async fn dismiss(&self, main: Main<'_>, name: &str) -> Outcome<()> {
         let (file, current) = (main.session.file(), main.current().await?);
-        if Box::pin(has_patients(main, name)).await? {
+        let confirmation = format!("{DESPITE_PATIENTS}{name}");
+        if !self.options.removals.contains(&confirmation)
+            && Box::pin(has_patients(main, name)).await?
+        {
             let refusal = self.own.file.refuse(
                 &self.own.file.revision,
                 format!("{name} still has patients on its home channel"),
             );
-            return Err(refusal.hint("move them to other hospitals first. `carecord org suspend` removes a member regardless"));
+            return Err(refusal.hint(format!(
+                "move them to other hospitals first. If it does not cooperate, add --remove {confirmation}. Their records then stay closed until another hospital takes them over"
+            )));
         }
         let update = configuring::edited(&current, |root| {
             organisation::dismiss_with_orderer(root, file, main.name, name)
@@ -74,7 +82,12 @@ impl Run<'_> {
     }
 
     /// Offers this member's signature, and submits the update once it has enough.
-    async fn sign(&self, main: Main<'_>, current: &Current, update: Bytes) -> Outcome<()> {
+    pub(super) async fn sign(
+        &self,
+        main: Main<'_>,
+        current: &Current,
+        update: Bytes,
+    ) -> Outcome<()> {
         let (session, file) = (main.session, main.session.file());
         let admin = file.admin(self.own.name())?;
         let (signer, name) = (session.signer(admin)?, hex::encode(sha256(&[&update])));

@@ -210,7 +210,11 @@ impl Consortium {
                 &self.key(at, "keep"),
                 "at least one backup must be kept",
             )?;
-            let mut paths = backups.passphrase_file.iter().chain([&backups.to]);
+            let mut paths = backups
+                .passphrase_file
+                .iter()
+                .chain(&backups.restic_repository_file)
+                .chain([&backups.to]);
             self.require(
                 paths.all(|it| it.is_absolute()),
                 at,

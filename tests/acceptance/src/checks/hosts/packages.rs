@@ -24,12 +24,12 @@ const BOOTSTRAP: &str = r#"[ -f "$1" ] || {
 mkdir "$2"; tar -C "$2" -xf "$1""#;
 const IN_DEBIAN: &str = r#"dpkg --install /carecord.deb
 runuser -u carecord -- env -C /var/lib/carecord HOME=/var/lib/carecord carecord demo
-systemd-analyze verify carecord@peer.service carecord-portal@A.service carecord-sync@EHR.service carecord.target 2>&1 | { ! grep . >&2; }
+systemd-analyze verify carecord.service carecord@peer.service carecord-portal@A.service carecord-sync@EHR.service carecord.target 2>&1 | { ! grep . >&2; }
 dpkg-query --showformat='${Depends}' --show carecord | grep ca-certificates
 man carecord-network-join > /dev/null
 bash -c 'source /usr/share/bash-completion/completions/carecord; complete -p carecord'
 carecord --version
-systemd-analyze security --offline=true carecord@peer.service | grep 'Overall exposure'
+systemd-analyze security --offline=true carecord.service | grep 'Overall exposure'
 dpkg --install /carecord.deb > /dev/null
 touch /var/lib/carecord/kept; dpkg --purge carecord > /dev/null 2>&1; test -f /var/lib/carecord/kept"#;
 
@@ -43,8 +43,7 @@ pub(super) async fn deb(context: &Context) -> Outcome<Finding> {
     let bytes = std::fs::copy(&package, root.join("carecord.deb"));
     let bytes = bytes.map_err(|error| Failure::file(&package, &error))?;
     let said = within(&root, "0:0", &["bash", "-eo", "pipefail", "-c", IN_DEBIAN]).await?;
-    let score =
-        said.out.split("carecord@peer.service: ").nth(1).and_then(|it| it.split(' ').next());
+    let score = said.out.split("carecord.service: ").nth(1).and_then(|it| it.split(' ').next());
     let figure = format!(
         "{} MB, {}; no lintian errors; the demonstration ran as the service's user; units verified, exposure {} of 10",
         bytes / 1_000_000,
