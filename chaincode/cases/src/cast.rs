@@ -37,7 +37,7 @@ enum Place {
 }
 
 /// The parts of a cast: name, role, place.
-const PARTS: [(&str, &str, Place); 19] = [
+const PARTS: [(&str, &str, Place); 20] = [
     ("hospital-admin", "hospital-admin", Place::Home),
     ("visited-admin", "hospital-admin", Place::Visited),
     ("insurer-admin", "hospital-admin", Place::Insurer),
@@ -54,6 +54,8 @@ const PARTS: [(&str, &str, Place); 19] = [
     ("guardian", "patient", Place::Home),
     // Somebody with a new key, whom nobody has registered yet.
     ("returned", "patient", Place::Home),
+    // The same for the guardian.
+    ("successor", "patient", Place::Home),
     ("storage-provider", "storage-provider", Place::Home),
     ("keeper-insurer", "storage-provider", Place::Insurer),
     ("keeper-research", "storage-provider", Place::Research),

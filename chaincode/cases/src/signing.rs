@@ -3,7 +3,7 @@
 use base64::{Engine, engine::general_purpose::STANDARD};
 use carecord_health::{
     channels::{ChannelId, State, final_statement, update_statement},
-    ids::{Id, Kid, MspId},
+    ids::{Id, KeyHash, Kid, MspId},
     keys,
     token::{Amount, NewReceipt, network_name, receipt_statement},
 };
@@ -43,6 +43,20 @@ impl Cast {
     /// Signs as one of the cast, in base64.
     pub(crate) fn sign(&self, part: &str, message: &[u8]) -> String {
         self.actor(part).map_or_else(|_| String::new(), |a| STANDARD.encode(a.hand.sign(message)))
+    }
+
+    /// The argument of `identity:ReplaceKey`, by which `part` hands its account on to the key of `successor`.
+    pub(crate) fn replacement(&self, part: &str, successor: &str) -> Value {
+        let (Ok(old), Ok(new)) = (self.actor(part), self.actor(successor)) else {
+            return Value::Null;
+        };
+        let id = Id::new(old.id.as_str()).expect("a person's id");
+        let hash = KeyHash::new(new.caller.key_hash.as_str()).expect("a key's hash");
+        let previous = self.known(&format!("{part} key"));
+        let (registration, _) = signed(new, &id, if previous.is_some() { 2 } else { 1 }, previous);
+        json!({"oldKey": STANDARD.encode(&old.caller.public_key),
+               "newKey": STANDARD.encode(&new.caller.public_key), "registration": registration,
+               "signature": self.sign(part, &keys::replacement_statement(CHANNEL, &id, &hash))})
     }
 
     fn network(&self) -> String {

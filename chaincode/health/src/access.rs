@@ -39,7 +39,9 @@ use crate::{
 
 pub use crate::events::{ACCESS_SECONDS_MAX, EVIDENCE_FORM};
 pub use circle::{key_at_home, value_in_circle};
-pub use custody::{emergency_granted, forbids_emergencies, is_custodian, reclaim_granted};
+pub use custody::{
+    downtime_granted, emergency_granted, forbids_emergencies, is_custodian, reclaim_granted,
+};
 pub use held::held_keys;
 pub use home_denials::denials_at_home;
 pub use list::Browsing;

@@ -48,6 +48,7 @@ const SMALL_ORDER: [[u8; X25519_BYTES]; 7] = [
 ];
 
 const STATEMENT_DOMAIN: &[u8] = b"carecord-encryption-key-v1";
+const REPLACEMENT_DOMAIN: &[u8] = b"carecord-signing-key-replacement-v1";
 const KID_DOMAIN: &[u8] = b"carecord-kid-v1";
 const CUSTODIAN_DOMAIN: &[u8] = b"carecord-custodian-v1";
 /// No person can be registered under an id that begins like this.
@@ -166,6 +167,12 @@ pub fn statement(
         out.extend_from_slice(field);
     }
     out
+}
+
+/// What a person's certificate key signs to hand their account on to `successor`.
+pub fn replacement_statement(channel: &str, subject: &Id, successor: &KeyHash) -> Vec<u8> {
+    let fields = [channel, subject.as_str(), successor.as_str()].map(str::as_bytes);
+    [REPLACEMENT_DOMAIN, &fields.join(&b'\n')].join(&b'\n')
 }
 
 /// Checks a registration against the signer's SubjectPublicKeyInfo; answers the key's bytes.

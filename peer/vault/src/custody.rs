@@ -134,7 +134,9 @@ impl Inner {
     fn share(&self, asked: &Asked<'_>, msp_id: &str) -> Result<Wrap, Reason> {
         let evidence = self.permitted(asked)?;
         let state = self.state(asked.channel);
-        let (public, is_emergency) = match access::reclaim_granted(&state, &evidence, asked.now) {
+        let without_quota = access::reclaim_granted(&state, &evidence, asked.now)
+            .or_else(|| access::downtime_granted(&state, asked.tx_id, &evidence, asked.now));
+        let (public, is_emergency) = match without_quota {
             Some(public) => (public, false),
             None => (access::emergency_granted(&state, asked.tx_id, &evidence, asked.now)?, true),
         };
@@ -148,7 +150,7 @@ impl Inner {
         let reader = Receiver { kid: asked.recipient.as_str(), public: &public };
         let released =
             release_share(&share, of, reader, asked.tx_id).map_err(|_| Reason::Nothing)?;
-        // A guardian who fetches a whole chart must not use up the hospital's quota for emergencies.
+        // A guardian or a downtime reader who fetches whole charts must not use up the hospital's quota for emergencies.
         if !is_emergency {
             return self.use_up(asked).map(|()| released);
         }

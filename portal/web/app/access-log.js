@@ -19,7 +19,7 @@ const EVERYDAY_KINDS = [
   ...ACCESSES,
   ...["add", "addVersion", "hide", "unhide", "retract", "erase", "anchor", "claim", "adjudicate"],
   ...["grant", "amend", "revoke", "endAccess", "request", "reject", "link", "unlink", "mandate", "endMandate"],
-  ...["acceptReferral", "endReferral", "setEmergency", "review"],
+  ...["acceptReferral", "endReferral", "setEmergency", "review", "copyForDowntime"],
 ];
 
 /** @param {Session} me @param {Listed[]} records @param {number} [atOnce] lines that are shown beside the emergencies */

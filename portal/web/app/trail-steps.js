@@ -14,6 +14,8 @@ export const stepSentences = (who) => ({
   startScreening: t("{name} chose to check new records first", who),
   releaseScreened: t("{name} checked new records", who),
   stopScreening: t("{name} stopped checking new records", who),
+  replaceKey: t("{name} replaced the keys that the hospital stores for this account", who),
+  keepDowntimeCopy: t("A hospital began to keep a copy of the emergency summary, for use during outages"),
   suspend: t("{name} suspended the account", who),
   reinstate: t("{name} reactivated the account", who),
   confirm: t("{name} confirmed the patient's identity", who),

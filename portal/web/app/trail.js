@@ -56,6 +56,7 @@ function sentenceOf({ kind, decision, purpose }, name) {
         ? t("{name} tried to see the list of records", who)
         : t("{name} viewed the list of records", who),
     passKey: t("{name} passed on the key to a record", who),
+    copyForDowntime: t("A record was added to a hospital's copy for outages. Nobody has read it"),
     withdraw: t("A record that was filed here by mistake was withdrawn"),
     endAccess: t("{name} revoked access", who),
     open: decision === "deny" ? t("{name} tried to open a record", who) : t("{name} opened a record", who),

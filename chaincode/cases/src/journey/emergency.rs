@@ -31,6 +31,30 @@ pub(super) fn break_glass(play: &mut Play<'_>) -> Result<(), String> {
     Ok(())
 }
 
+/// The practitioner stands for the hospital's reader, and for the clinician who reads its copy.
+pub(super) fn keep_downtime_copy(play: &mut Play<'_>) -> Result<(), String> {
+    let reader = |c: &mut crate::cast::Cast| args![c.id("practitioner")];
+    let patient = |c: &mut crate::cast::Cast| args![c.id("patient")];
+    play.by("hospital-admin").org().call("identity:NameDowntimeReader", reader)?;
+    play.by("insurer-admin")
+        .public("any organisation but the reader's approves")
+        .not(&["hospital-admin"])
+        .free(&["practitioner"])
+        .call("identity:ApproveDowntimeReader", reader)?;
+    play.by("practitioner")
+        .public("who may break the glass is known to all")
+        .call("identity:ListDesignations", |c| args![c.org("practitioner"), "", 10])?;
+    play.by("practitioner").own().call("appointments:ListExpected", |c| args![0, c.now, "", 10])?;
+    play.by("practitioner").call("consent:KeepDowntimeCopy", patient)?;
+    play.by("practitioner").call("records:DowntimeSummary", patient)?;
+    play.by("patient").own().call("consent:ListDowntimeCopies", |_| args![])?;
+    play.by("practitioner").free(&["patient"]).call("consent:ReportDowntimeReading", |c| {
+        args![json!({"id": c.new_id("reading"), "patient": c.id("patient"),
+                     "clinician": c.id("practitioner"), "reason": c.commitment(), "at": c.now - 60})]
+    })?;
+    play.by("practitioner").call("consent:EndDowntimeCopy", patient).map(drop)
+}
+
 fn designate(play: &mut Play<'_>, approver: &'static str) -> Result<(), String> {
     play.by("visited-admin").call("identity:NameEmergency", |c| args![c.id("specialist")])?;
     play.by(approver).call("identity:ApproveEmergency", |c| args![c.id("specialist")]).map(drop)

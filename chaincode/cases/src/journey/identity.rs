@@ -156,3 +156,12 @@ pub(super) fn leave(play: &mut Play<'_>) -> Result<(), String> {
     }
     Ok(())
 }
+
+pub(super) fn replace_key(play: &mut Play<'_>) -> Result<(), String> {
+    play.by("hospital-admin")
+        .org()
+        .call("identity:ReplaceKey", |c| {
+            args![c.id("guardian"), c.replacement("guardian", "successor")]
+        })
+        .map(drop)
+}

@@ -44,6 +44,7 @@ const PARTS: &[Part] = &[
     links::share,
     passport::issue,
     emergency::break_glass,
+    emergency::keep_downtime_copy,
     token::fund,
     token::spend,
     channels::visits,
@@ -85,6 +86,8 @@ fn without_homes(play: &mut Play<'_>, part: Part) -> Result<(), String> {
 
 fn run(mut play: Play<'_>, ending: &[Part]) -> Result<Report, String> {
     let played = PARTS.iter().chain(ending).try_for_each(|part| part(&mut play));
+    // This is last, because the guardian cannot act afterwards.
+    let played = played.and_then(|()| identity::replace_key(&mut play));
     let report = play.end();
     match played {
         Ok(()) => Ok(report),

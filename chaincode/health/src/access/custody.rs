@@ -74,6 +74,32 @@ pub fn emergency_granted(
     keys::decode(&key.registration.key).ok_or(NotGranted::Withdrawn)
 }
 
+/// The reader's public key, if a permitted access is that of a designated downtime reader whose copy is announced.
+pub fn downtime_granted(
+    state: &dyn Committed,
+    tx_id: &str,
+    evidence: &RecordAccess,
+    now: i64,
+) -> Option<Vec<u8>> {
+    let entry: Entry = read(state, &audit::keys::audit(tx_id, &evidence.record)).ok()?;
+    if entry.decision != Decision::Permit
+        || !entry.grants.contains(&consent::emergency_terms::downtime_grant_id())
+    {
+        return None;
+    }
+    let reader = subject(state, &evidence.reader).ok()?;
+    read::<MspId>(state, &state_keys::identity::downtime_reader(&reader.id)).ok()?;
+    let role: EmergencyRole =
+        read(state, &state_keys::identity::emergency_role(&reader.id)).ok()?;
+    let copy_key = consent::keys::downtime_copy(entry.patient.as_ref()?, &reader.id);
+    let copy: consent::DowntimeCopy = read(state, &copy_key).ok()?;
+    let holds = entry.actor == reader.id
+        && role.holds()
+        && now < copy.until
+        && !forbids_emergencies(state, &evidence.record);
+    keys::decode(&reader.encryption_key?.registration.key).filter(|_| holds)
+}
+
 /// The reader's public key, if a permitted access is that of a guardian, of a recovered patient, or of a patient whose
 /// account has received records. The patient must allow emergencies.
 ///

@@ -21,6 +21,7 @@ mod conduct;
 pub(crate) mod confirm;
 pub(crate) mod deposits;
 pub mod events;
+pub(crate) mod expected;
 mod facts;
 pub(crate) mod freeze;
 pub(crate) mod lists;

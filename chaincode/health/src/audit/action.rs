@@ -32,11 +32,14 @@ pub enum Kind {
     EndAccess,
     /// A hospital withdrew a misfiled record, which the patient cannot open any more.
     Withdraw,
+    /// A hospital's downtime reader opened a record for its copy. Nobody saw it.
+    CopyForDowntime,
     /// The word of a later release.
     Unknown(String),
 }
 
-const OWN_WORDS: [(Kind, &str); 4] = [
+const OWN_WORDS: [(Kind, &str); 5] = [
+    (Kind::CopyForDowntime, "copyForDowntime"),
     (Kind::List, "list"),
     (Kind::PassKey, "passKey"),
     (Kind::EndAccess, "endAccess"),
@@ -82,7 +85,9 @@ impl From<&Entry> for LoggedAction {
     fn from(entry: &Entry) -> Self {
         let kind = Kind::of(entry);
         let has_marker = matches!(kind, Kind::Step(_) | Kind::Unknown(_));
-        let grants = if has_marker { Vec::new() } else { entry.grants.clone() };
+        // A copy is made under the purpose of emergencies, but is none.
+        let is_copy = kind == Kind::CopyForDowntime;
+        let grants = if has_marker || is_copy { Vec::new() } else { entry.grants.clone() };
         let is_by_office = entry.on_behalf_of.as_ref().is_some_and(is_office);
         let ground = Ground::ALL.iter().find(|ground| ground.purpose() == entry.purpose);
         Self {
@@ -92,7 +97,7 @@ impl From<&Entry> for LoggedAction {
             on_behalf_of: entry.on_behalf_of.clone(),
             org: entry.org.clone(),
             patient: entry.patient.clone(),
-            purpose: entry.purpose,
+            purpose: entry.purpose.filter(|_| !is_copy),
             ground: ground.copied().filter(|_| is_by_office),
             decision: entry.decision,
             is_unjustified: entry.act == Act::Review && entry.decision == Decision::Deny,
@@ -108,6 +113,9 @@ impl Kind {
     pub(super) fn of(entry: &Entry) -> Self {
         match (entry.act, entry.grants.first()) {
             (Act::Open, _) if entry.patient.as_ref() == Some(&entry.object) => Self::List,
+            (Act::Open, _) if entry.grants.contains(&Step::KeepDowntimeCopy.marker()) => {
+                Self::CopyForDowntime
+            }
             // Every reading has a purpose.
             (Act::Open, _) if entry.purpose.is_none() => Self::PassKey,
             (Act::Revoke, Some(_)) => Self::EndAccess,

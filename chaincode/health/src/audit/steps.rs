@@ -71,11 +71,15 @@ vocabulary! {
         StopScreening = "stopScreening",
         /// The patient erased the batches of a device link, which is the object.
         EraseBatches = "eraseBatches",
+        /// The patient's hospital replaced keys that it stores for them.
+        ReplaceKey = "replaceKey",
+        /// A hospital began to keep a downtime copy.
+        KeepDowntimeCopy = "keepDowntimeCopy",
     }
 }
 
 impl Step {
-    pub(super) fn marker(self) -> Id {
+    pub(crate) fn marker(self) -> Id {
         Id::new(hex::encode(format!("{:<16}", self.as_str())))
             .expect("a name has at most 16 letters")
     }

@@ -7,7 +7,7 @@ use crate::{
     audit::{self, Act},
     closure::FINAL_REPORT_SECONDS,
     consent::{
-        emergency::{self, EmergencyMode},
+        emergency_terms::{self, EmergencyMode},
         functions,
         grant::{Grant, Grantee},
         groups, keys, lookup, passed, scan,
@@ -90,7 +90,7 @@ pub(crate) fn check_emergency_settings(
     kept: &Id,
 ) -> Result<(), ContractError> {
     let (before, after) =
-        (emergency::preset(context, duplicate)?, emergency::preset(context, kept)?);
+        (emergency_terms::preset(context, duplicate)?, emergency_terms::preset(context, kept)?);
     let is_within_summary =
         before.mode == after.mode && after.summary.iter().all(|it| before.summary.contains(it));
     if before.mode == EmergencyMode::Allow

@@ -18,12 +18,13 @@ use crate::{
     closure,
     common_events::{ConsentChange, EMERGENCY_ACCESS, EMERGENCY_REVIEWED},
     consent::{
+        emergency_terms::{EmergencyMode, EmergencyPreset, preset},
         functions::write,
         grant::{Grant, Grantee, LIST_MAX, Scope},
         keys, lookup, running_emergencies,
     },
     error,
-    identity::{self, EmergencyRole},
+    identity::{self, EmergencyRole, designation::is_reader},
     ids::{Commitment, Id, MspId},
     model::Subject,
     office,
@@ -43,34 +44,12 @@ const OPEN_MAX: usize = 64;
 const DAY: i64 = 24 * 3600;
 
 vocabulary! {
-    /// What a patient lets an emergency open.
-    EmergencyMode {
-        /// The summary, and everything if it is asked for.
-        Allow = "allow",
-        /// The summary only.
-        Summary = "summary",
-        /// Nothing.
-        Forbid = "forbid",
-    }
-}
-
-vocabulary! {
     /// What a review came to.
     Outcome {
         /// There was an emergency.
         Justified = "justified",
         /// There was none.
         Unjustified = "unjustified",
-    }
-}
-
-json_object! {
-    /// What a patient sets for emergencies; without it, everything can be asked for and nothing is a summary.
-    pub struct EmergencyPreset {
-        /// What is let open.
-        pub mode: EmergencyMode,
-        /// The tags of records that are the summary.
-        pub summary: Vec<Id>,
     }
 }
 
@@ -284,6 +263,9 @@ fn check_right(
         let reason = "two organisations have to name the practitioner for emergencies";
         return Err(error::EMERGENCY.because(reason));
     };
+    if is_reader(context, &caller.id)? {
+        return Err(error::EMERGENCY.because("a downtime reader cannot break the glass"));
+    }
     if !overdue(context, caller.id.clone())?.is_empty() {
         return Err(error::STATE.because("an earlier emergency was not reviewed in time"));
     }
@@ -294,16 +276,6 @@ fn check_right(
         return Err(error::LIMIT.because("the glass was broken three times in 24 hours"));
     }
     Ok(role)
-}
-
-/// What a patient has set; everything can be asked for if nothing.
-pub(super) fn preset(
-    context: &mut Context<'_>,
-    patient: &Id,
-) -> Result<EmergencyPreset, ContractError> {
-    let preset: Option<EmergencyPreset> = context.get(&keys::emergency_preset(patient))?;
-    let everything = EmergencyPreset { mode: EmergencyMode::Allow, summary: vec![] };
-    Ok(preset.unwrap_or(everything))
 }
 
 /// What an emergency opens of this patient; none if nothing.
@@ -339,11 +311,20 @@ fn note(
         at,
         review: None,
     };
-    let key = keys::emergency(&emergency.id);
-    context.put(&key, &emergency)?;
-    context.put(&keys::emergency_open(&caller.id, &emergency.id), &at)?;
     context.put_bytes(&keys::emergency_use(&caller.id, at, &emergency.id), store::MARK)?;
-    policy::protect(context, &patient.msp, &[key])
+    put_for_review(context, &emergency)
+}
+
+/// The time for its review begins now.
+pub(super) fn put_for_review(
+    context: &mut Context<'_>,
+    emergency: &Emergency,
+) -> Result<(), ContractError> {
+    let key = keys::emergency(&emergency.id);
+    let now = context.now();
+    context.put(&key, emergency)?;
+    context.put(&keys::emergency_open(&emergency.by, &emergency.id), &now)?;
+    policy::protect(context, &emergency.home, &[key])
 }
 
 /// An auditor of the patient's organisation; if that is the practitioner's too, one of the organisation that approved the

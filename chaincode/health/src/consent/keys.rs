@@ -18,6 +18,7 @@
 //! | `emergency` id | [`crate::consent::Emergency`] |
 //! | `emopen` practitioner, id | when, until it is reviewed |
 //! | `emuse` practitioner, time, id | a mark |
+//! | `emcopy` patient, reader | [`crate::consent::DowntimeCopy`] |
 //! | `givenunder` grant | the guardianship under which a permit was given or widened, or the patient's id once they keep it |
 //! | `accessend` patient, subject | when, and by which denial, the patient last ended a person's access |
 //! | `accessendseen` patient, subject | in a circle: the main channel's `accessend` that was carried out here |
@@ -98,6 +99,10 @@ pub(crate) fn emergency_open(by: &Id, id: &Id) -> String {
 pub(crate) fn emergency_use(by: &Id, at: i64, id: &Id) -> String {
     let at = padded(u64::try_from(at).unwrap_or(0));
     build("emuse", &[by.as_str(), &at, id.as_str()])
+}
+
+pub(crate) fn downtime_copy(patient: &Id, reader: &Id) -> String {
+    build("emcopy", &[patient.as_str(), reader.as_str()])
 }
 
 pub(crate) fn epoch(patient: &Id) -> String {

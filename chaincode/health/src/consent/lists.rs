@@ -7,7 +7,7 @@ use carecord_chaincode::{Context, ContractError, codes, json_object};
 use crate::claimed_records::{Claimed, record_tag};
 use crate::consent::candidates::candidates;
 use crate::consent::decision::{Facts, Question, Reader, decide, purposes_of};
-use crate::consent::emergency::{self, EmergencyMode};
+use crate::consent::emergency_terms::{self, EmergencyMode};
 use crate::consent::grant::{Grant, GrantRef, Grantee};
 use crate::consent::scan::{all_grants, grants_in};
 use crate::consent::writing::{may_write, writable_patient};
@@ -104,7 +104,7 @@ fn unless_forbidden(
     owner: &Subject,
     keepers: &[MspId],
 ) -> Result<Vec<Custodian>, ContractError> {
-    match emergency::preset(context, &owner.id)?.mode {
+    match emergency_terms::preset(context, &owner.id)?.mode {
         EmergencyMode::Forbid => Ok(vec![]),
         EmergencyMode::Allow | EmergencyMode::Summary => identity::custodians(context, keepers),
     }

@@ -10,7 +10,7 @@ use crate::claimed_records::Claimed;
 use crate::consent::decision::{Facts, Question, Reader, Reason, Verdict, decide, deny};
 use crate::consent::grant::{Grant, Grantee};
 use crate::consent::screening::{self, Permitted};
-use crate::consent::{from_home, inherited, keys};
+use crate::consent::{emergency_terms, from_home, inherited, keys};
 use crate::homes::placement;
 use crate::ids::Id;
 use crate::model::{Record, RecordStatus, Subject};
@@ -199,6 +199,8 @@ pub(crate) struct Consents {
     grants: Option<Vec<Grant>>,
     /// See [`from_home::restricted`].
     restricted: Option<Vec<Grant>>,
+    /// Whether `grants` has got [`emergency_terms::downtime_grant`], which only emergencies need.
+    knows_downtime: bool,
 }
 
 impl Consents {
@@ -209,7 +211,14 @@ impl Consents {
     ) -> Result<Self, ContractError> {
         let (reader, epoch) = (reader(context, person, owner)?, epoch(context, owner)?);
         let grants = (reader.id == *owner).then(Vec::new);
-        Ok(Self { reader, owner: owner.clone(), epoch, grants, restricted: None })
+        Ok(Self {
+            reader,
+            owner: owner.clone(),
+            epoch,
+            grants,
+            restricted: None,
+            knows_downtime: false,
+        })
     }
 
     /// The verdict on one of the patient's records, and the consent epoch. A record that its hospital withdrew is closed to everybody.
@@ -234,6 +243,10 @@ impl Consents {
                 unread.insert(grants)
             }
         };
+        if purpose == Purpose::EmergencyTreatment && !self.knows_downtime {
+            grants.extend(emergency_terms::downtime_grant(context, &reader.id, owner)?);
+            self.knows_downtime = true;
+        }
         let now = context.now();
         let restricted = self.restricted.as_deref();
         let verdict = |record: &Facts| {

@@ -7,7 +7,9 @@ pub(crate) mod amend;
 mod candidates;
 pub(crate) mod closing;
 pub mod decision;
+pub(crate) mod downtime;
 pub(crate) mod emergency;
+pub(crate) mod emergency_terms;
 mod ended;
 pub(crate) mod ending;
 pub(crate) mod from_home;
@@ -30,10 +32,11 @@ pub(crate) mod without_home;
 pub(crate) mod writing;
 
 pub use amend::Amendment;
+pub use downtime::{COPY_SECONDS, DowntimeReading};
 pub use emergency::{
-    Emergency, EmergencyMode, EmergencyPreset, NewEmergency, Outcome, PER_DAY_MAX, REVIEW_SECONDS,
-    Review, SECONDS,
+    Emergency, NewEmergency, Outcome, PER_DAY_MAX, REVIEW_SECONDS, Review, SECONDS,
 };
+pub use emergency_terms::{DowntimeCopy, EmergencyMode, EmergencyPreset};
 pub use ending::EndedAccess;
 pub use functions::{Answer, Explanation};
 pub(crate) use functions::{end, give};

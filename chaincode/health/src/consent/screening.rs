@@ -32,7 +32,9 @@ impl Permitted<'_> {
             return Ok(false);
         }
         for grant in self.grants.iter().filter(|_| self.purpose == Purpose::EmergencyTreatment) {
-            if read(&consent::keys::emergency(grant))?.is_some() {
+            if *grant == consent::emergency_terms::downtime_grant_id()
+                || read(&consent::keys::emergency(grant))?.is_some()
+            {
                 return Ok(false);
             }
         }

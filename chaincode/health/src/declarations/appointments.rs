@@ -10,14 +10,14 @@ use crate::appointments::events::{
     SLOTS_PUBLISHED,
 };
 use crate::appointments::{
-    answer, batch, booking, claim, confirm, deposits, freeze, lists, offers, profile, request,
-    reserving, slots, stats, visit,
+    answer, batch, booking, claim, confirm, deposits, expected, freeze, lists, offers, profile,
+    request, reserving, slots, stats, visit,
 };
 use crate::channels::open;
 use crate::common_events::CHANNEL_CHANGED;
 use crate::error::{
-    ABSENT, FOREIGN, FUNDS, LIMIT, NOT_TRANSFERABLE, ORG, PERSON, PICK, PROOF, SPECIALTY, STATE,
-    TAKEN,
+    ABSENT, EMERGENCY, FOREIGN, FUNDS, LIMIT, NOT_TRANSFERABLE, ORG, PERSON, PICK, PROOF,
+    SPECIALTY, STATE, TAKEN,
 };
 use crate::homes::route::Route::{Any, Main, Object, OwnHospital};
 use crate::homes::route::at;
@@ -378,5 +378,13 @@ declare! {
         audit: Unlogged(GivesNoAccess),
         errors: [PERSON, ABSENT, STATE],
         events: [CHANNEL_CHANGED],
+    }
+
+    evaluate ListExpected(from, until, after, limit) => expected::list {
+        description: "lists the patients with a visit at the calling downtime reader's hospital in a period",
+        roles: [Practitioner],
+        route: Any,
+        audit: Query,
+        errors: [PERSON, EMERGENCY, LIMIT, codes::VALUE],
     }
 }

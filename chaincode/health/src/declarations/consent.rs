@@ -2,14 +2,15 @@
 
 use carecord_chaincode::codes;
 
-use super::Audit::{Logged, Query};
+use super::Audit::{Logged, Query, Unlogged};
+use super::Reason::GivesNoAccess;
 use super::declare;
 use crate::common_events::{
     CONSENT_AMENDED, CONSENT_GRANTED, CONSENT_LINKED, CONSENT_REJECTED, CONSENT_REQUESTED,
     CONSENT_REVOKED, CONSENT_UNLINKED, EMERGENCY_ACCESS, EMERGENCY_REVIEWED, REFERRAL_CHANGED,
 };
 use crate::consent::{
-    amend, emergency, ending, functions, groups, lists, referral, request, without_home,
+    amend, downtime, emergency, ending, functions, groups, lists, referral, request, without_home,
 };
 use crate::error::{
     ABSENT, DUPLICATE, EMERGENCY, GUARDIAN, LIMIT, ORG, PERSON, STATE, TAKEN, WIDER,
@@ -253,6 +254,39 @@ declare! {
         route: Patient(at(0, "patient")),
         audit: Logged,
         errors: [DUPLICATE, PERSON, EMERGENCY, ABSENT, STATE, TAKEN, LIMIT],
+        events: [EMERGENCY_ACCESS],
+    }
+
+    submit KeepDowntimeCopy(patientId) => downtime::keep {
+        description: "announces or renews the calling downtime reader's copy of a patient's emergency summary",
+        roles: [Practitioner],
+        route: Patient(at(0, "")),
+        audit: Logged,
+        errors: [PERSON, EMERGENCY, ABSENT, LIMIT],
+    }
+
+    submit EndDowntimeCopy(patientId) => downtime::end {
+        description: "confirms that the calling downtime reader has deleted its copy",
+        roles: [Practitioner],
+        route: Patient(at(0, "")),
+        audit: Unlogged(GivesNoAccess),
+        errors: [PERSON, EMERGENCY, ABSENT],
+    }
+
+    evaluate ListDowntimeCopies() => downtime::list {
+        description: "lists the hospitals that may hold a downtime copy of the calling patient's emergency summary",
+        roles: [Patient],
+        route: Own,
+        audit: Query,
+        errors: [PERSON],
+    }
+
+    submit ReportDowntimeReading(reading) => downtime::report {
+        description: "logs that a clinician read a downtime copy, as an emergency access that is reviewed",
+        roles: [Practitioner],
+        route: Patient(at(0, "patient")),
+        audit: Logged,
+        errors: [PERSON, EMERGENCY, ABSENT, TAKEN, codes::VALUE],
         events: [EMERGENCY_ACCESS],
     }
 

@@ -18,8 +18,8 @@ use crate::error::{
 use crate::homes::route::Route::{All, Any, Main, Own, Patient, Ward};
 use crate::homes::route::at;
 use crate::identity::{
-    acting, confirmation, custodian, directory, emergency, guardian, key, locate, org, person,
-    recovery, sign_outs,
+    acting, confirmation, custodian, directory, downtime, emergency, guardian, key, locate, org,
+    person, recovery, replacement, sign_outs,
 };
 use crate::ids::Id;
 
@@ -137,6 +137,15 @@ declare! {
         events: [REWRAP_NEEDED],
     }
 
+    submit ReplaceKey(subjectId, replacement) => replacement::replace {
+        description: "replaces both keys of a person of the caller's organisation, whose present key has signed for that",
+        roles: [Admin],
+        route: Main,
+        audit: Logged,
+        errors: [ORG, FOREIGN, ABSENT, TAKEN, STATE, PROOF],
+        events: [REWRAP_NEEDED],
+    }
+
     submit RevokeKey(kid) => key::revoke {
         description: "revokes the caller's encryption key",
         roles: [
@@ -171,6 +180,32 @@ declare! {
         audit: Unlogged(NoPatient),
         errors: [ORG, FOREIGN, ABSENT, STATE],
         events: [EMERGENCY_ROLE_CHANGED],
+    }
+
+    submit NameDowntimeReader(subjectId) => downtime::name {
+        description: "designates a practitioner's account of the caller's hospital as its downtime reader",
+        roles: [Admin],
+        route: Main,
+        audit: Unlogged(NoPatient),
+        errors: [ORG, FOREIGN, ABSENT, STATE],
+        events: [EMERGENCY_ROLE_CHANGED],
+    }
+
+    submit ApproveDowntimeReader(subjectId) => downtime::approve {
+        description: "approves another hospital's downtime reader",
+        roles: [Admin],
+        route: Main,
+        audit: Unlogged(NoPatient),
+        errors: [ORG, FOREIGN, ABSENT, STATE],
+        events: [EMERGENCY_ROLE_CHANGED],
+    }
+
+    evaluate ListDesignations(msp, after, limit) => downtime::designations {
+        description: "lists an organisation's break-glass designations and downtime readers that have not ended",
+        roles: [Admin, Practitioner],
+        route: Main,
+        audit: Query,
+        errors: [codes::VALUE],
     }
 
     submit EndEmergency(subjectId) => emergency::end {

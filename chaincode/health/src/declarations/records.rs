@@ -12,14 +12,15 @@ use crate::common_events::{
 };
 use crate::consent::lists;
 use crate::error::{
-    ABSENT, DUPLICATE, FOREIGN, HELD, LIMIT, ORG, PERSON, RETAINED, SECOND_PERSON, STATE, TAKEN,
+    ABSENT, DUPLICATE, EMERGENCY, FOREIGN, HELD, LIMIT, ORG, PERSON, RETAINED, SECOND_PERSON,
+    STATE, TAKEN,
 };
 use crate::homes::route::Route::{All, Any, Main, Object, Own, Patient};
 use crate::homes::route::at;
 use crate::keepers;
 use crate::records::{
-    add, browse, custody, derived, erase, feeds, holds, list, open, retention, screening, status,
-    transfer, withdraw, write,
+    add, browse, custody, derived, downtime, erase, feeds, holds, list, open, retention, screening,
+    status, transfer, withdraw, write,
 };
 
 declare! {
@@ -436,5 +437,13 @@ declare! {
         audit: Logged,
         errors: [PERSON, ABSENT, RETAINED, HELD, LIMIT, codes::VALUE],
         events: [RECORDS_ERASED],
+    }
+
+    evaluate DowntimeSummary(patientId) => downtime::summary {
+        description: "lists the records that the calling downtime reader may keep of a patient, and who must not read them",
+        roles: [Practitioner],
+        route: Patient(at(0, "")),
+        audit: Query,
+        errors: [PERSON, EMERGENCY, ABSENT, LIMIT],
     }
 }

@@ -32,4 +32,4 @@ pub use notices::HomeNotice;
 pub use objects::Probe;
 pub use route::{List, MAIN_ONLY, Target};
 pub use shared::value_at_home;
-pub use witnesses::{current_keepers, vault_key, versions};
+pub use witnesses::{current_keepers, vault_key, vault_key_number, versions};

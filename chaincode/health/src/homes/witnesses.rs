@@ -149,6 +149,12 @@ pub fn vault_key(state: &dyn Committed, org: &MspId) -> Option<Vec<u8>> {
     keys::decode(&key.registration.key)
 }
 
+/// How many keys an organisation's vault has registered.
+pub fn vault_key_number(state: &dyn Committed, org: &MspId) -> Option<u64> {
+    let key: EncryptionKey = read(state, &state_keys::identity::custodian(org)).ok()?;
+    Some(key.registration.seq)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

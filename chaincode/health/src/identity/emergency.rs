@@ -1,39 +1,17 @@
 //! Who may break the glass: named by an administrator of their own organisation and approved by one of another.
 
-use carecord_chaincode::{Context, ContractError, json_object};
+use carecord_chaincode::{Context, ContractError};
 
 use crate::{
     common_events::{EMERGENCY_ROLE_CHANGED, SubjectChange},
     error,
     homes::{attested::Fact, placement},
-    ids::{Id, MspId},
+    identity::designation::{EmergencyRole, is_reader},
+    ids::Id,
     person, policy,
     state_keys::identity as keys,
     vocabulary::Role,
 };
-
-json_object! {
-    /// The right to emergency access, as two organisations gave it.
-    pub struct EmergencyRole {
-        /// The practitioner.
-        pub subject: Id,
-        /// Their organisation, which named them.
-        pub org: MspId,
-        /// When, seconds since 1970. It is later than the beginning and the end of any earlier designation.
-        pub named: i64,
-        /// The other organisation, once it has approved.
-        pub approved_by: Option<MspId>,
-        /// When it ended, seconds since 1970; absent while it holds.
-        pub ended: Option<i64>,
-    }
-}
-
-impl EmergencyRole {
-    /// Whether it is given and not taken back.
-    pub fn holds(&self) -> bool {
-        self.approved_by.is_some() && self.ended.is_none()
-    }
-}
 
 /// `NameEmergency(subjectId)`; again after it ended.
 pub(crate) fn name(context: &mut Context<'_>, id: Id) -> Result<EmergencyRole, ContractError> {
@@ -61,6 +39,18 @@ pub(crate) fn name(context: &mut Context<'_>, id: Id) -> Result<EmergencyRole, C
 
 /// `ApproveEmergency(subjectId)`: never by the organisation that named.
 pub(crate) fn approve(context: &mut Context<'_>, id: Id) -> Result<EmergencyRole, ContractError> {
+    if is_reader(context, &id)? {
+        person::admin_org(context)?;
+        let reason = "this account is a downtime reader, which the consortium file approves";
+        return Err(error::STATE.because(reason));
+    }
+    approve_any(context, id)
+}
+
+pub(super) fn approve_any(
+    context: &mut Context<'_>,
+    id: Id,
+) -> Result<EmergencyRole, ContractError> {
     let org = person::admin_org(context)?;
     let (key, mut role) = named(context, &id)?;
     if role.org == org.msp {

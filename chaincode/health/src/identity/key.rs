@@ -1,6 +1,7 @@
 //! The chain of a person's encryption keys.
 
 use carecord_chaincode::{Context, ContractError};
+use sha2::{Digest, Sha256};
 
 use crate::{
     common_events::{KEY_REGISTERED, KEY_REVOKED, KeyChange, REWRAP_NEEDED},
@@ -54,7 +55,7 @@ pub(super) fn recover(
 
 fn install(
     context: &mut Context<'_>,
-    mut subject: Subject,
+    subject: Subject,
     registration: KeyRegistration,
     recovered_from: Option<KeyHash>,
     event: &str,
@@ -62,6 +63,20 @@ fn install(
     let current = subject.encryption_key.as_ref();
     let mut key = successor(context, &subject.id, current, registration)?;
     key.recovered_from = recovered_from;
+    put(context, subject, key, event)
+}
+
+pub(super) fn hash_of(public_key: &[u8]) -> KeyHash {
+    KeyHash::new(hex::encode(Sha256::digest(public_key))).expect("a SHA-256 in hex")
+}
+
+/// Makes `key` the person's encryption key.
+pub(super) fn put(
+    context: &mut Context<'_>,
+    mut subject: Subject,
+    key: EncryptionKey,
+    event: &str,
+) -> Result<(), ContractError> {
     let KeyRegistration { kid, previous, seq, .. } = key.registration.clone();
     let change = KeyChange { subject: subject.id.clone(), kid, previous, seq };
     context.put(&state_keys::identity::encryption_key(&subject.id, seq), &key)?;
@@ -77,6 +92,18 @@ pub(crate) fn successor(
     current: Option<&EncryptionKey>,
     registration: KeyRegistration,
 ) -> Result<EncryptionKey, ContractError> {
+    let public_key = context.caller()?.public_key.clone();
+    signed_by(context, owner, current, registration, &public_key)
+}
+
+/// The same for any signer, given by its SubjectPublicKeyInfo.
+pub(super) fn signed_by(
+    context: &mut Context<'_>,
+    owner: &Id,
+    current: Option<&EncryptionKey>,
+    registration: KeyRegistration,
+    public_key: &[u8],
+) -> Result<EncryptionKey, ContractError> {
     let previous = current.map(|key| &key.registration.kid);
     let seq = current.map_or(0, |key| key.registration.seq) + 1;
     if registration.seq != seq || registration.previous.as_ref() != previous {
@@ -86,14 +113,12 @@ pub(crate) fn successor(
     if previous == Some(&registration.kid) {
         return Err(error::STATE.because("the new key is the old one").at("/registration/kid"));
     }
-    let signer = person::key_hash(context)?;
-    let public_key = context.caller()?.public_key.clone();
-    keys::verify(context.channel_id(), owner, &registration, &public_key)
+    keys::verify(context.channel_id(), owner, &registration, public_key)
         .map_err(|e| error::PROOF.because(e.to_string()).at("/registration"))?;
     Ok(EncryptionKey {
         registration,
-        signer,
-        signer_key: keys::encode(&public_key),
+        signer: hash_of(public_key),
+        signer_key: keys::encode(public_key),
         registered: context.now(),
         revoked: None,
         recovered_from: None,

@@ -20,6 +20,7 @@
 //! | `contact` patient | HMAC of how they are reached |
 //! | `reached` contact, patient | the patient's home |
 //! | `emrole` practitioner | [`crate::identity::EmergencyRole`] |
+//! | `emreader` subject | its organisation, once the account was named as a downtime reader |
 //! | `promised` key hash | id of the subject to whom a recovery will give the key |
 //! | `recovered` patient | on a home channel: the last recovery that concluded there |
 //! | `statuschange` patient | when a patient of a home channel was last suspended or reinstated |
@@ -105,6 +106,10 @@ pub(crate) fn reached(contact: &Commitment, patient: &Id) -> String {
 
 pub(crate) fn emergency_role(subject: &Id) -> String {
     build("emrole", &[subject.as_str()])
+}
+
+pub(crate) fn downtime_reader(subject: &Id) -> String {
+    build("emreader", &[subject.as_str()])
 }
 
 pub(crate) fn confirmation(patient: &Id, org: &str) -> String {

@@ -36,15 +36,28 @@ impl VaultService {
         Ok(())
     }
 
-    /// Does so if this is the hospital's vault, and the channel's witnesses have changed since the last time.
+    /// Does so if this is the hospital's vault, and a witness or a holder's key has been replaced since the last time.
     pub(super) async fn refresh_after_replacement(&self, channel: &str) -> Result<(), Status> {
         let (own, key) = (self.0.organisation()?, format!("h/{channel}"));
         let is_home = carecord_health::home::parent(channel).is_some() && self.0.may_refresh();
         let home = is_home.then(|| Home::read(&self.0.state(channel), channel)).flatten();
-        let Some(home) = home.filter(|it| it.hospital == own && !it.former.is_empty()) else {
+        let Some(home) = home.filter(|home| home.hospital == own) else { return Ok(()) };
+        // A vault gets a new key when its disk was lost, or read by an intruder.
+        let mut holders = Vec::new();
+        let mut is_original = home.former.is_empty();
+        for holder in home.holders() {
+            match carecord_health::homes::vault_key_number(&self.0.state(channel), holder) {
+                None | Some(1) => holders.push(holder.to_string()),
+                Some(number) => {
+                    holders.push(format!("{holder}#{number}"));
+                    is_original = false;
+                }
+            }
+        }
+        if is_original {
             return Ok(());
-        };
-        let holders = Vec::from_iter(home.holders().map(|it| it.as_str())).join(" ");
+        }
+        let holders = holders.join(" ");
         if self.0.store.db.get(&key).map_err(Error::from)?.as_deref() == Some(holders.as_bytes()) {
             return Ok(());
         }

@@ -3,7 +3,7 @@
 export const FUNCTIONS = {
   appointments: {
     submit: "Qualify SetProfile PublishSlots WithdrawSlot Request Amend Cancel Claim ClaimBecause FreezeBatch RunMatching SubmitMatching Accept Decline Release Confirm CheckIn Start Stop NoShow OfferSlots Book ReserveSlots ReleaseSlots OpenDeposit RefundDeposit",
-    evaluate: "VerifyMatching GetBatch GetBatchPart GetResult ListOpen ListMine ListMatches GetMatch GetProfile Stats ListBookable ListFreeSlots ListVisits DepositTerms",
+    evaluate: "VerifyMatching GetBatch GetBatchPart GetResult ListOpen ListMine ListMatches GetMatch GetProfile Stats ListBookable ListFreeSlots ListVisits DepositTerms ListExpected",
   },
   audit: {
     submit: "Mandate ApproveMandate NameRegulator EndMandate",
@@ -18,8 +18,8 @@ export const FUNCTIONS = {
     evaluate: "CheckEligibility Authorisation CheckClaim PaymentPlan PaymentPlans Remittance Get Statement Decisions Carried CheckCodes Family PlanDetails Coverage Members Benefits Reviews Account Usage Unadopted Replay Authorisations CheckFiling Preview Explanation Breakdown ClaimEntry Claims FindClaims Payees PreviewPayment RemittedServices RemittanceAdvice Remittances Overpayments InstalmentCredit",
   },
   consent: {
-    submit: "Grant Revoke EndAccess EndAccessFor RevokeInCircles Keep RevokeWithoutHome Amend Refer AcceptReferral EndReferral Request RequestOnce Approve Reject Link Unlink SetEmergency BreakGlass ReviewBreakGlass",
-    evaluate: "Check Explain MayMessage GetReferral ListReferrals ListRequests ListLinks GetEmergency AwaitingReview Custodians EmergencyUses Overdue Recipients CustodiansFor RecipientsOf ListMine ListForMe",
+    submit: "Grant Revoke EndAccess EndAccessFor RevokeInCircles Keep RevokeWithoutHome Amend Refer AcceptReferral EndReferral Request RequestOnce Approve Reject Link Unlink SetEmergency BreakGlass KeepDowntimeCopy EndDowntimeCopy ReportDowntimeReading ReviewBreakGlass",
+    evaluate: "Check Explain MayMessage GetReferral ListReferrals ListRequests ListLinks ListDowntimeCopies GetEmergency AwaitingReview Custodians EmergencyUses Overdue Recipients CustodiansFor RecipientsOf ListMine ListForMe",
   },
   governance: {
     submit: "SetRetentionPolicy SetSeat SetRevision StartCampaign AttestGoal ClaimReward EndCampaign",
@@ -30,8 +30,8 @@ export const FUNCTIONS = {
     evaluate: "Notices Residents ListAll List ChannelOf Find",
   },
   identity: {
-    submit: "RegisterOrg RegisterPatient RegisterPractitioner RegisterMember Suspend Reinstate UpsertProfile RegisterKey RotateKey RevokeKey NameEmergency ApproveEmergency EndEmergency ApplyReview RegisterCustodian AddGuardian ApproveGuardian AcceptGuardian EndGuardian ProveGuardianship ActFor SetRecovery StartRecovery VoteRecovery ApproveRecovery VetoRecovery ConfirmRecovery FinishRecovery AttestProvider DisputeAttestation AskVerification SettleVerification SetContact ConfirmPatient UnconfirmPatient RecordSignOuts",
-    evaluate: "Orgs Me Get Keys Custodian Emergency Guardians Wards GetRecovery Directory Locate Confirmations",
+    submit: "RegisterOrg RegisterPatient RegisterPractitioner RegisterMember Suspend Reinstate UpsertProfile RegisterKey RotateKey ReplaceKey RevokeKey NameEmergency ApproveEmergency NameDowntimeReader ApproveDowntimeReader EndEmergency ApplyReview RegisterCustodian AddGuardian ApproveGuardian AcceptGuardian EndGuardian ProveGuardianship ActFor SetRecovery StartRecovery VoteRecovery ApproveRecovery VetoRecovery ConfirmRecovery FinishRecovery AttestProvider DisputeAttestation AskVerification SettleVerification SetContact ConfirmPatient UnconfirmPatient RecordSignOuts",
+    evaluate: "Orgs Me Get Keys ListDesignations Custodian Emergency Guardians Wards GetRecovery Directory Locate Confirmations",
   },
   links: {
     submit: "Share Open Revoke",
@@ -55,7 +55,7 @@ export const FUNCTIONS = {
   },
   records: {
     submit: "Add AddVersion Hide Unhide Retract Open OpenAndGet OpenMine OpenMany Browse OpenToPass OpenMineToPass Erase Derive SetRetention Hold ReleaseHold Withdraw RequestWithdrawal GrantWrite RevokeWrite Transfer AcceptTransfer MoveOn SetFeed StartScreening StopScreening ReleaseScreened EraseMany",
-    evaluate: "Get History ListMine ListClosedTo ListForMe Tombstone Kept ListWritable Written Unwritable ListWritten Authored ProveCustody Endangered GetFeed ListUnscreened GetScreening ListWithholding ListCharts ListRecentCharts",
+    evaluate: "Get History ListMine ListClosedTo ListForMe Tombstone Kept ListWritable Written Unwritable ListWritten Authored ProveCustody Endangered GetFeed ListUnscreened GetScreening ListWithholding ListCharts ListRecentCharts DowntimeSummary",
   },
   research: {
     submit: "PublishStudy Approve Suspend Settle Offer Accept Decline Withdraw Contribute Search AnswerSearch",
@@ -76,7 +76,7 @@ export const FUNCTIONS = {
 };
 
 export const ROUTES = [
-  { route: {"by":"any"}, names: "appointments:PublishSlots appointments:Request appointments:FreezeBatch appointments:Stats appointments:OfferSlots homes:RegisterPatient homes:ChannelOf homes:Find identity:Orgs identity:Me identity:Get identity:Keys identity:Custodian identity:Emergency identity:ConfirmRecovery identity:Confirmations moves:LastEnded moves:Export moves:Freeze moves:Prepare moves:Imported moves:Import moves:Accept passport:Lapsed records:SetFeed" },
+  { route: {"by":"any"}, names: "appointments:PublishSlots appointments:Request appointments:FreezeBatch appointments:Stats appointments:OfferSlots appointments:ListExpected homes:RegisterPatient homes:ChannelOf homes:Find identity:Orgs identity:Me identity:Get identity:Keys identity:Custodian identity:Emergency identity:ConfirmRecovery identity:Confirmations moves:LastEnded moves:Export moves:Freeze moves:Prepare moves:Imported moves:Import moves:Accept passport:Lapsed records:SetFeed" },
   { route: {"argument":0,"by":"object","kind":"slot"}, names: "appointments:WithdrawSlot" },
   { route: {"argument":0,"by":"object","kind":"request"}, names: "appointments:Amend appointments:Cancel" },
   { route: {"argument":1,"by":"object","kind":"slot"}, names: "appointments:Claim appointments:ClaimBecause appointments:Book" },
@@ -84,15 +84,15 @@ export const ROUTES = [
   { route: {"argument":0,"by":"object","kind":"match"}, names: "appointments:Accept appointments:Decline appointments:Release appointments:Confirm appointments:CheckIn appointments:Start appointments:Stop appointments:NoShow appointments:GetMatch appointments:DepositTerms" },
   { route: {"bookmark":1,"by":"ownHospital"}, names: "appointments:ListOpen appointments:ListFreeSlots" },
   { route: {"bookmark":0,"by":"ownHospital"}, names: "appointments:ListMine appointments:ListMatches appointments:ListBookable appointments:ListVisits office:Written" },
-  { route: {"by":"own"}, names: "audit:ListMine audit:ListMineLatest audit:ListActions audit:Mandate audit:EndMandate consent:Grant consent:Revoke consent:Explain consent:EndAccess consent:Keep consent:RevokeWithoutHome consent:Amend consent:Approve consent:Reject consent:ListRequests consent:Link consent:Unlink consent:ListLinks consent:SetEmergency consent:ListMine governance:Permissions identity:SetRecovery identity:VetoRecovery links:Share links:Revoke links:Mine records:Hide records:Unhide records:OpenMine records:OpenMineToPass records:ListMine records:ListClosedTo records:Kept records:GrantWrite records:RevokeWrite records:StartScreening records:StopScreening records:ReleaseScreened records:ListUnscreened records:EraseMany research:Accept research:Decline research:Withdraw telemetry:LinkDevice telemetry:ListLinks" },
+  { route: {"by":"own"}, names: "audit:ListMine audit:ListMineLatest audit:ListActions audit:Mandate audit:EndMandate consent:Grant consent:Revoke consent:Explain consent:EndAccess consent:Keep consent:RevokeWithoutHome consent:Amend consent:Approve consent:Reject consent:ListRequests consent:Link consent:Unlink consent:ListLinks consent:SetEmergency consent:ListDowntimeCopies consent:ListMine governance:Permissions identity:SetRecovery identity:VetoRecovery links:Share links:Revoke links:Mine records:Hide records:Unhide records:OpenMine records:OpenMineToPass records:ListMine records:ListClosedTo records:Kept records:GrantWrite records:RevokeWrite records:StartScreening records:StopScreening records:ReleaseScreened records:ListUnscreened records:EraseMany research:Accept research:Decline research:Withdraw telemetry:LinkDevice telemetry:ListLinks" },
   { route: {"bookmark":0,"by":"all"}, names: "audit:ListMyActs audit:ListMandates consent:ListReferrals consent:AwaitingReview consent:ListForMe records:ListWritable telemetry:ListOpenAlerts" },
   { route: {"argument":0,"bookmark":1,"by":"objectOrAll","kind":"mandate"}, names: "audit:ListForAuditor audit:ListActionsForAuditor" },
   { route: {"argument":0,"by":"object","kind":"transaction"}, names: "audit:Get" },
   { route: {"argument":0,"by":"object","kind":"record"}, names: "consent:Check consent:Custodians consent:RecipientsOf office:Open records:Retract records:Open records:OpenAndGet records:OpenToPass records:Get records:History records:Erase records:Derive records:Tombstone records:Hold records:ReleaseHold records:Withdraw records:RequestWithdrawal records:Authored records:ProveCustody records:GetFeed" },
-  { route: {"argument":0,"by":"patient"}, names: "consent:MayMessage consent:EndAccessFor consent:Recipients consent:CustodiansFor identity:ApproveGuardian identity:AcceptGuardian identity:EndGuardian identity:Guardians identity:StartRecovery identity:VoteRecovery identity:ApproveRecovery identity:GetRecovery identity:ConfirmPatient identity:UnconfirmPatient office:Records office:Reopen office:Account records:OpenMany records:Browse records:Written records:Unwritable records:ListWritten records:GetScreening" },
+  { route: {"argument":0,"by":"patient"}, names: "consent:MayMessage consent:EndAccessFor consent:KeepDowntimeCopy consent:EndDowntimeCopy consent:Recipients consent:CustodiansFor identity:ApproveGuardian identity:AcceptGuardian identity:EndGuardian identity:Guardians identity:StartRecovery identity:VoteRecovery identity:ApproveRecovery identity:GetRecovery identity:ConfirmPatient identity:UnconfirmPatient office:Records office:Reopen office:Account records:OpenMany records:Browse records:Written records:Unwritable records:ListWritten records:GetScreening records:DowntimeSummary" },
   { route: {"argument":0,"by":"object","field":"grant","kind":"grant"}, names: "consent:Refer" },
   { route: {"argument":0,"by":"object","kind":"referral"}, names: "consent:AcceptReferral consent:EndReferral consent:GetReferral" },
-  { route: {"argument":0,"by":"patient","field":"patient"}, names: "consent:Request consent:RequestOnce consent:BreakGlass identity:AddGuardian identity:ProveGuardianship office:Sign office:Close records:Add" },
+  { route: {"argument":0,"by":"patient","field":"patient"}, names: "consent:Request consent:RequestOnce consent:BreakGlass consent:ReportDowntimeReading identity:AddGuardian identity:ProveGuardianship office:Sign office:Close records:Add" },
   { route: {"argument":0,"by":"object","kind":"emergency"}, names: "consent:ReviewBreakGlass consent:GetEmergency" },
   { route: {"by":"all"}, names: "consent:EmergencyUses consent:Overdue identity:Wards" },
   { route: {"by":"ward"}, names: "identity:ActFor" },

@@ -100,6 +100,8 @@ export interface Contracts {
     listRecentCharts(purpose: Purpose, since: number, after: string, limit: number): Promise<Page<RecentChart>>;
     /** Erases several of the calling patient's records, all or none. For patient. */
     eraseMany(recordIds: string[]): Promise<Tombstone[]>;
+    /** Lists the records that the calling downtime reader may keep of a patient, and who must not read them. For practitioner. */
+    downtimeSummary(patientId: string): Promise<DowntimeSummary>;
   };
   consent: {
     /** Creates a grant that permits or denies access. For patient. */
@@ -154,6 +156,14 @@ export interface Contracts {
     setEmergency(preset: EmergencyPreset): Promise<EmergencyPreset>;
     /** Declares an emergency and gives the caller four hours of access, subject to review. For practitioner. */
     breakGlass(emergency: NewEmergency): Promise<Grant>;
+    /** Announces or renews the calling downtime reader's copy of a patient's emergency summary. For practitioner. */
+    keepDowntimeCopy(patientId: string): Promise<DowntimeCopy>;
+    /** Confirms that the calling downtime reader has deleted its copy. For practitioner. */
+    endDowntimeCopy(patientId: string): Promise<void>;
+    /** Lists the hospitals that may hold a downtime copy of the calling patient's emergency summary. For patient. */
+    listDowntimeCopies(): Promise<DowntimeCopy[]>;
+    /** Logs that a clinician read a downtime copy, as an emergency access that is reviewed. For practitioner. */
+    reportDowntimeReading(reading: DowntimeReading): Promise<void>;
     /** Records whether a break-glass access was justified, as an auditor of another organisation. For auditor. */
     reviewBreakGlass(emergencyId: string, outcome: ("justified" | "unjustified")): Promise<Emergency>;
     /** Returns a break-glass access to the people concerned. For patient, practitioner, auditor. */
@@ -284,6 +294,8 @@ export interface Contracts {
     openDeposit(channel: NewChannel): Promise<Channel>;
     /** Returns the deposit of a proposed payment channel to its payer. For patient, practitioner. */
     refundDeposit(channelId: string): Promise<Channel>;
+    /** Lists the patients with a visit at the calling downtime reader's hospital in a period. For practitioner. */
+    listExpected(from: number, until: number, after: string, limit: number): Promise<Page<string>>;
   };
   channels: {
     /** Opens a payment channel to a practitioner with the caller's deposit. For patient, insurer. */
@@ -552,6 +564,8 @@ export interface Contracts {
     registerKey(registration: KeyRegistration): Promise<void>;
     /** Replaces the caller's encryption key with the next one in their key chain. For patient, practitioner, insurer, researcher, auditor, device, storage-provider, regulator. */
     rotateKey(registration: KeyRegistration): Promise<void>;
+    /** Replaces both keys of a person of the caller's organisation, whose present key has signed for that. For hospital-admin. */
+    replaceKey(subjectId: string, replacement: KeyReplacement): Promise<void>;
     /** Revokes the caller's encryption key. For patient, practitioner, insurer, researcher, auditor, device, storage-provider, regulator. */
     revokeKey(kid: string): Promise<void>;
     /** Returns a person's chain of encryption keys, oldest first. For any member. */
@@ -560,6 +574,12 @@ export interface Contracts {
     nameEmergency(subjectId: string): Promise<EmergencyRole>;
     /** Approves a break-glass designation that another organisation made. For hospital-admin. */
     approveEmergency(subjectId: string): Promise<EmergencyRole>;
+    /** Designates a practitioner's account of the caller's hospital as its downtime reader. For hospital-admin. */
+    nameDowntimeReader(subjectId: string): Promise<EmergencyRole>;
+    /** Approves another hospital's downtime reader. For hospital-admin. */
+    approveDowntimeReader(subjectId: string): Promise<EmergencyRole>;
+    /** Lists an organisation's break-glass designations and downtime readers that have not ended. For hospital-admin, practitioner. */
+    listDesignations(msp: string, after: string, limit: number): Promise<Page<Designation>>;
     /** Withdraws a break-glass designation, as either organisation. For hospital-admin. */
     endEmergency(subjectId: string): Promise<void>;
     /** Ends a break-glass designation after an unjustified use on a home channel; call it until it returns true. For auditor. */
@@ -918,7 +938,7 @@ export type Acted = {
   done: boolean;
 };
 export type Action = "enrol" | "renew" | "changePlan" | "extend" | "terminate";
-export type ActionKind = "open" | "add" | "addVersion" | "hide" | "unhide" | "retract" | "erase" | "transfer" | "grant" | "revoke" | "amend" | "refer" | "acceptReferral" | "endReferral" | "request" | "reject" | "link" | "unlink" | "setEmergency" | "breakGlass" | "review" | "claim" | "adjudicate" | "anchor" | "acceptGuardian" | "endGuardian" | "setRecovery" | "vetoRecovery" | "recover" | "mandate" | "endMandate" | "proposeGuardian" | "approveGuardian" | "proposeForWard" | "visitForWard" | "startRecovery" | "voteRecovery" | "approveRecovery" | "suspend" | "reinstate" | "confirm" | "unconfirm" | "setContact" | "liftBlock" | "hold" | "releaseHold" | "setRetention" | "askWithdrawal" | "contribute" | "approveMove" | "cancelMove" | "approveMandate" | "reportDeath" | "recordDeath" | "undoDeath" | "proposeLink" | "linkAccount" | "unlinkAccount" | "startScreening" | "releaseScreened" | "stopScreening" | "eraseBatches" | "list" | "passKey" | "endAccess" | "withdraw";
+export type ActionKind = "open" | "add" | "addVersion" | "hide" | "unhide" | "retract" | "erase" | "transfer" | "grant" | "revoke" | "amend" | "refer" | "acceptReferral" | "endReferral" | "request" | "reject" | "link" | "unlink" | "setEmergency" | "breakGlass" | "review" | "claim" | "adjudicate" | "anchor" | "acceptGuardian" | "endGuardian" | "setRecovery" | "vetoRecovery" | "recover" | "mandate" | "endMandate" | "proposeGuardian" | "approveGuardian" | "proposeForWard" | "visitForWard" | "startRecovery" | "voteRecovery" | "approveRecovery" | "suspend" | "reinstate" | "confirm" | "unconfirm" | "setContact" | "liftBlock" | "hold" | "releaseHold" | "setRetention" | "askWithdrawal" | "contribute" | "approveMove" | "cancelMove" | "approveMandate" | "reportDeath" | "recordDeath" | "undoDeath" | "proposeLink" | "linkAccount" | "unlinkAccount" | "startScreening" | "releaseScreened" | "stopScreening" | "eraseBatches" | "replaceKey" | "keepDowntimeCopy" | "copyForDowntime" | "list" | "passKey" | "endAccess" | "withdraw";
 export type Alert = {
   acknowledged?: number | null;
   at: number;
@@ -1376,6 +1396,31 @@ export type Deposit = {
   mode: ("uni" | "bi");
   payeeAmount?: string | null;
 };
+export type Designation = {
+  isApproved: boolean;
+  isReader: boolean;
+  keyHash: string;
+  subject: string;
+};
+export type DowntimeCopy = {
+  org: string;
+  since: number;
+  until: number;
+};
+export type DowntimeReading = {
+  at: number;
+  clinician: string;
+  id: string;
+  patient: string;
+  reason: string;
+};
+export type DowntimeSummary = {
+  denied: string[];
+  isSelection: boolean;
+  leftOut: number;
+  records: Record[];
+  until?: number | null;
+};
 export type Duty = {
   challenge?: Challenge | null;
   object: Object;
@@ -1636,6 +1681,12 @@ export type KeyRegistration = {
   seq: number;
   signature: string;
   suite: number;
+};
+export type KeyReplacement = {
+  newKey: string;
+  oldKey: string;
+  registration: KeyRegistration;
+  signature: string;
 };
 export type Kind = "clinical" | "imaging" | "administrative" | "telemetry" | "research";
 export type LegalHold = {

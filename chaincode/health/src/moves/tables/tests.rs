@@ -7,10 +7,12 @@ use super::moved;
 const STAYING: &[&str] = &[
     // Identities and the directory are on the main channel for every patient.
     "org orgs subject keyref promised member enckey custodian attested statuschange attestation",
-    "provider verification contact reached emrole moving issuer revoked",
+    "provider verification contact reached emrole emreader moving issuer revoked",
     // These describe a channel or its staff.
     "audit emuse home homes homeof homenotice consenthashes withdrawalrequest office officerequest",
     "feed",
+    // A downtime reader asks again on the patient's new channel.
+    "emcopy",
     "move moved moveended moveapproval movefrom moveproof movemark movemarks imported aftermove",
     "tlerasedmoved",
     // Circles.

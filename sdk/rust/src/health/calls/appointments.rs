@@ -319,3 +319,11 @@ pub fn open_deposit(channel: &model::channels::NewChannel) -> Call<model::channe
 pub fn refund_deposit(channel_id: &model::channels::ChannelId) -> Call<model::channels::Channel> {
     Call::submit("appointments:RefundDeposit", vec![encode(channel_id)])
 }
+
+/// Lists the patients with a visit at the calling downtime reader's hospital in a period.
+///
+/// Roles: `practitioner`.
+/// The call evaluates `appointments:ListExpected`.
+pub fn list_expected(from: i64, until: i64, after: &str, limit: u32) -> Call<model::page::Page<model::ids::Id>> {
+    Call::evaluate("appointments:ListExpected", vec![encode(from), encode(until), encode(after), encode(limit)])
+}

@@ -213,6 +213,38 @@ pub fn break_glass(emergency: &model::consent::NewEmergency) -> Call<model::cons
     Call::submit("consent:BreakGlass", vec![encode(emergency)])
 }
 
+/// Announces or renews the calling downtime reader's copy of a patient's emergency summary.
+///
+/// Roles: `practitioner`.
+/// The call submits `consent:KeepDowntimeCopy`.
+pub fn keep_downtime_copy(patient_id: &model::ids::Id) -> Call<model::consent::DowntimeCopy> {
+    Call::submit("consent:KeepDowntimeCopy", vec![encode(patient_id)])
+}
+
+/// Confirms that the calling downtime reader has deleted its copy.
+///
+/// Roles: `practitioner`.
+/// The call submits `consent:EndDowntimeCopy`.
+pub fn end_downtime_copy(patient_id: &model::ids::Id) -> Call<()> {
+    Call::submit("consent:EndDowntimeCopy", vec![encode(patient_id)])
+}
+
+/// Lists the hospitals that may hold a downtime copy of the calling patient's emergency summary.
+///
+/// Roles: `patient`.
+/// The call evaluates `consent:ListDowntimeCopies`.
+pub fn list_downtime_copies() -> Call<Vec<model::consent::DowntimeCopy>> {
+    Call::evaluate("consent:ListDowntimeCopies", vec![])
+}
+
+/// Logs that a clinician read a downtime copy, as an emergency access that is reviewed.
+///
+/// Roles: `practitioner`.
+/// The call submits `consent:ReportDowntimeReading`.
+pub fn report_downtime_reading(reading: &model::consent::DowntimeReading) -> Call<()> {
+    Call::submit("consent:ReportDowntimeReading", vec![encode(reading)])
+}
+
 /// Records whether a break-glass access was justified, as an auditor of another organisation.
 ///
 /// Roles: `auditor`.

@@ -99,6 +99,14 @@ pub fn rotate_key(registration: &model::keys::KeyRegistration) -> Call<()> {
     Call::submit("identity:RotateKey", vec![encode(registration)])
 }
 
+/// Replaces both keys of a person of the caller's organisation, whose present key has signed for that.
+///
+/// Roles: `hospital-admin`.
+/// The call submits `identity:ReplaceKey`.
+pub fn replace_key(subject_id: &model::ids::Id, replacement: &model::identity::KeyReplacement) -> Call<()> {
+    Call::submit("identity:ReplaceKey", vec![encode(subject_id), encode(replacement)])
+}
+
 /// Revokes the caller's encryption key.
 ///
 /// Roles: `patient`, `practitioner`, `insurer`, `researcher`, `auditor`, `device`, `storage-provider`, `regulator`.
@@ -128,6 +136,30 @@ pub fn name_emergency(subject_id: &model::ids::Id) -> Call<model::identity::Emer
 /// The call submits `identity:ApproveEmergency`.
 pub fn approve_emergency(subject_id: &model::ids::Id) -> Call<model::identity::EmergencyRole> {
     Call::submit("identity:ApproveEmergency", vec![encode(subject_id)])
+}
+
+/// Designates a practitioner's account of the caller's hospital as its downtime reader.
+///
+/// Roles: `hospital-admin`.
+/// The call submits `identity:NameDowntimeReader`.
+pub fn name_downtime_reader(subject_id: &model::ids::Id) -> Call<model::identity::EmergencyRole> {
+    Call::submit("identity:NameDowntimeReader", vec![encode(subject_id)])
+}
+
+/// Approves another hospital's downtime reader.
+///
+/// Roles: `hospital-admin`.
+/// The call submits `identity:ApproveDowntimeReader`.
+pub fn approve_downtime_reader(subject_id: &model::ids::Id) -> Call<model::identity::EmergencyRole> {
+    Call::submit("identity:ApproveDowntimeReader", vec![encode(subject_id)])
+}
+
+/// Lists an organisation's break-glass designations and downtime readers that have not ended.
+///
+/// Roles: `hospital-admin`, `practitioner`.
+/// The call evaluates `identity:ListDesignations`.
+pub fn list_designations(msp: &model::ids::MspId, after: &str, limit: u32) -> Call<model::page::Page<model::identity::Designation>> {
+    Call::evaluate("identity:ListDesignations", vec![encode(msp), encode(after), encode(limit)])
 }
 
 /// Withdraws a break-glass designation, as either organisation.

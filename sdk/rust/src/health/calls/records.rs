@@ -395,3 +395,11 @@ pub fn list_recent_charts(purpose: &model::vocabulary::Purpose, since: i64, afte
 pub fn erase_many(record_ids: &[model::ids::Id]) -> Call<Vec<model::model::Tombstone>> {
     Call::submit("records:EraseMany", vec![encode(record_ids)])
 }
+
+/// Lists the records that the calling downtime reader may keep of a patient, and who must not read them.
+///
+/// Roles: `practitioner`.
+/// The call evaluates `records:DowntimeSummary`.
+pub fn downtime_summary(patient_id: &model::ids::Id) -> Call<model::records::DowntimeSummary> {
+    Call::evaluate("records:DowntimeSummary", vec![encode(patient_id)])
+}
