@@ -25,3 +25,9 @@ pub mod tls_pairs;
 pub mod topology;
 pub mod version;
 pub(crate) mod waiting;
+
+/// Opens an empty file that only serves as a lock, and creates it if it is missing.
+pub(crate) fn lock_file(path: &std::path::Path) -> std::io::Result<std::fs::File> {
+    use std::os::unix::fs::OpenOptionsExt;
+    std::fs::File::options().create(true).append(true).mode(carecord_files::SECRET_MODE).open(path)
+}

@@ -1,6 +1,7 @@
 //! What involves other members or people: founding, home channels, circles, enrolment, renewal, portals, and the consortium file.
 
 pub mod circles;
+pub(crate) mod downtime;
 pub mod enrolment;
 pub mod founding;
 pub(crate) mod further_host;
@@ -11,6 +12,7 @@ pub mod portals;
 pub(crate) mod processes;
 pub(crate) mod readdressing;
 pub(crate) mod reconfiguration;
+pub(crate) mod rekey;
 pub mod renewal;
 pub(crate) mod roots;
 pub(crate) mod services;

@@ -19,6 +19,7 @@ mod confirmations;
 mod demo;
 mod desk;
 mod devices;
+mod downtime;
 mod expiry;
 pub mod files;
 mod folder;
@@ -104,6 +105,7 @@ pub struct Portal {
     confirmations: confirmations::Confirmations,
     notifications: notifications::Notifications,
     private_store: private_store::PrivateStore,
+    reach: downtime::Reach,
     /// For what blocks.
     work: Semaphore,
 }
@@ -140,6 +142,7 @@ impl Portal {
             confirmations: confirmations::Confirmations::open(home)?,
             notifications: notifications::Notifications::open(home, sms)?,
             private_store: private_store::PrivateStore::open(home)?,
+            reach: downtime::Reach::default(),
             work: Semaphore::new(limits::WORK),
             config,
         })
@@ -186,6 +189,8 @@ impl Portal {
             .route("/api/status", post(desk::status))
             .route("/api/enter", post(desk::enter))
             .route("/api/passport", post(passports::register))
+            .route("/api/reach", get(downtime::reach))
+            .route(carecord_client::downtime::PATH, post(downtime::forward))
             .merge(devices::routes())
             .layer(DefaultBodyLimit::max(limits::QUESTION_BYTES))
             .route("/api/link", post(links::leave).layer(large))

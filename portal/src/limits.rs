@@ -39,8 +39,6 @@ pub(crate) const QUESTION_BYTES: usize = 16 << 10;
 pub(crate) const WORK: usize = 256;
 /// When who is turned away should come again.
 pub(crate) const COME_AGAIN_MS: u64 = 1_000;
-/// How far the time in a signed question may be off, in seconds.
-pub(crate) const SIGNED_SECONDS: u64 = 120;
 /// New accounts for one phone number in 30 days. Families share a phone.
 pub(crate) const ACCOUNTS_PER_NUMBER: usize = 5;
 /// Applications that wait for a registrar.

@@ -10,15 +10,12 @@ use axum::http::HeaderMap;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
-use carecord_client::clock::now_unix_s;
+use carecord_client::signed::Signature;
 use carecord_health::ids::KeyHash;
-use carecord_health::keys::verify_signature;
 use serde::de::DeserializeOwned;
-use sha2::{Digest, Sha256};
 
 use crate::Portal;
 use crate::devices::Token;
-use crate::limits::SIGNED_SECONDS;
 use crate::refusal::{Answer, Refusal};
 
 const UNSIGNED: Refusal = Refusal::Forbidden("the question is not signed, or not now");
@@ -52,14 +49,11 @@ impl<T: DeserializeOwned> FromRequest<Arc<Portal>> for SignedByKey<T> {
     type Rejection = Refusal;
 
     async fn from_request(request: Request, portal: &Arc<Portal>) -> Answer<Self> {
-        let (time, spki, signature) = claimed(request.headers()).ok_or(UNSIGNED)?;
-        let (portal, path) = (&portal.folder.view().msp_id, request.uri().path());
-        let head = format!("carecord-portal-v1\n{portal}\n{path}\n{time}\n");
+        let signature = claimed(request.headers())?;
+        let path = request.uri().path().to_owned();
         let body = body(request).await?;
-        verify_signature(&spki, &[head.as_bytes(), &body].concat(), &signature)
-            .map_err(|_| UNSIGNED)?;
-        let hash = KeyHash::new(hex::encode(Sha256::digest(&spki))).ok_or(UNSIGNED)?;
-        Ok(Self(Key { spki, hash }, read(&body)?))
+        let hash = signature.signer(&portal.folder.view().msp_id, &path, &body).ok_or(UNSIGNED)?;
+        Ok(Self(Key { spki: signature.key, hash }, read(&body)?))
     }
 }
 
@@ -71,13 +65,14 @@ impl<T: DeserializeOwned, S: Sync> FromRequest<S> for Plain<T> {
     }
 }
 
-/// Time, key and signature, if the time is now.
-fn claimed(headers: &HeaderMap) -> Option<(i64, Vec<u8>, Vec<u8>)> {
+pub(crate) fn claimed(headers: &HeaderMap) -> Answer<Signature> {
     let text = |name| headers.get(name)?.to_str().ok();
     let bytes = |name| STANDARD.decode(text(name)?).ok();
-    let time: i64 = text("carecord-time")?.parse().ok()?;
-    let claimed = (time, bytes("carecord-key")?, bytes("carecord-signature")?);
-    (time.abs_diff(now_unix_s()) <= SIGNED_SECONDS).then_some(claimed)
+    Ok(Signature {
+        key: bytes("carecord-key").ok_or(UNSIGNED)?,
+        time: text("carecord-time").and_then(|time| time.parse().ok()).ok_or(UNSIGNED)?,
+        signature: bytes("carecord-signature").ok_or(UNSIGNED)?,
+    })
 }
 
 async fn body(request: Request) -> Answer<Bytes> {

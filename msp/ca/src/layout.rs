@@ -222,13 +222,13 @@ impl MemberFolder {
 
     /// Replaces the signing certificate and its key. The MSP can be loaded at every moment, also after a power failure.
     pub fn replace_identity(&self, signing: &Issued) -> Result<(), Error> {
-        identity::replace(
-            &self.certificate(),
-            &self.key(),
-            &signing.certificate_pem,
-            &signing.key_pem,
-        )
+        replace_identity(&self.certificate(), &self.key(), signing)
     }
+}
+
+/// [`MemberFolder::replace_identity`] for an MSP directory with any layout.
+pub fn replace_identity(certificate: &Path, key: &Path, signing: &Issued) -> Result<(), Error> {
+    identity::replace(certificate, key, &signing.certificate_pem, &signing.key_pem)
 }
 
 /// A node's name without its organisation's domain, such as `peer0`.

@@ -19,7 +19,7 @@ use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
 /// The kinds of process, in the order in which they stop: clients first, and peers before the orderers that should see them leave.
-pub(crate) const ROLES: [&str; 5] = ["sync", "portal", "peer", "orderer", "ca"];
+pub(crate) const ROLES: [&str; 6] = ["sync", "portal", "downtime", "peer", "orderer", "ca"];
 /// The variable `PEER__NAME` reaches only peers, as `NAME`. The same holds for each of [`ROLES`].
 const SCOPE_SEPARATOR: &str = "__";
 /// Lines of a process's output that a failure shows.
@@ -28,7 +28,7 @@ pub(crate) const LAST_LINES: usize = 5;
 /// How to start one process. A service also gets these from newer commands, so fields may be added but not changed.
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Launch {
-    /// The node's name, `portal-ORGANISATION` or `sync-SOURCE`.
+    /// The node's name, `portal-ORGANISATION`, `downtime-reader` or `sync-SOURCE`.
     pub(crate) name: String,
     /// One of [`ROLES`].
     pub(crate) role: String,

@@ -19,11 +19,15 @@ pub(crate) fn of_node(config_file: &Path, msp_id: &str) -> Option<PathBuf> {
     Some(file(nodes.parent()?, msp_id))
 }
 
+/// Nodes read the file for each request, so the old token stops working at once.
+pub(crate) fn replace(root: &Path, msp_id: &str) -> Outcome<()> {
+    replace_secret(&file(root, msp_id), hex::encode(rand::random::<[u8; 32]>()).as_bytes())
+}
+
 /// Generates the token unless it exists.
 pub(crate) fn ensure(root: &Path, msp_id: &str) -> Outcome<()> {
-    let path = file(root, msp_id);
-    if !std::fs::metadata(&path).is_ok_and(|it| it.len() > 0) {
-        replace_secret(&path, hex::encode(rand::random::<[u8; 32]>()).as_bytes())?;
+    if !std::fs::metadata(file(root, msp_id)).is_ok_and(|it| it.len() > 0) {
+        replace(root, msp_id)?;
     }
     Ok(())
 }

@@ -17,14 +17,18 @@ use crate::session::Session;
 use crate::state::{NetworkFile, UserEntry};
 
 /// Commands that work on this machine's files and processes alone.
-const LOCAL: [&[&str]; 6] = [
+const LOCAL: [&[&str]; 7] = [
     &["backup"],
     &["debug"],
     &["network", "down"],
+    &["network", "downtime-reader"],
     &["network", "remove"],
     &["network", "run"],
     &["org", "new"],
 ];
+
+/// A gateway reports another member's absence under several of its codes.
+const GATEWAY_CODES: &str = "CR-GW-";
 
 /// The folder of a command that speaks to a network.
 pub(super) struct Host(PathBuf);
@@ -66,18 +70,36 @@ pub(super) fn around(
         Ok(())
     })?;
     command().map_err(|failure| {
-        let is_of_ordering =
-            [Code::Submit, Code::Deadline].iter().any(|code| failure.code() == code.text());
-        let session = host.filter(|_| is_of_ordering).and_then(|host| host.open());
-        match session
-            .and_then(|session| in_runtime(async { Ok(lack_of_orderers(&session).await) }).ok()?)
-        {
-            Some(lack) => failure.hint(format!(
-                "{lack}. The transaction may still be ordered, so check before you repeat it"
-            )),
-            None => failure,
+        let session = host
+            .filter(|_| failure.is_of_outage() || failure.code().starts_with(GATEWAY_CODES))
+            .and_then(|host| host.open());
+        let Some(session) = session else { return failure };
+        match in_runtime(async { Ok(cause_in_network(&session, &failure).await) }) {
+            Ok(Some(hint)) => failure.hint(hint),
+            _ => failure,
         }
     })
+}
+
+/// A hint for a failure that is due to the other members, or to the line to them.
+async fn cause_in_network(session: &Session, failure: &Failure) -> Option<String> {
+    let is_of_ordering =
+        [Code::Submit, Code::Deadline].iter().any(|code| failure.code() == code.text());
+    let mut causes = Vec::new();
+    if session.is_cut_off().await {
+        causes.push("this host is cut off: it reaches no peer of another member".to_owned());
+    }
+    if is_of_ordering {
+        causes.extend(lack_of_orderers(session).await);
+    }
+    if !causes.is_empty() && crate::consortium::downtime::is_enabled(session.dir()) {
+        causes.push("clinicians can read the downtime copy in the portal".to_owned());
+    }
+    let next = match is_of_ordering {
+        true => "The transaction may still be ordered, so check before you repeat it",
+        false => "`carecord network check` tests the line to each of them",
+    };
+    (!causes.is_empty()).then(|| format!("{}. {next}", causes.join("; ")))
 }
 
 /// That of the first channel that lacks any.

@@ -10,6 +10,7 @@ mod join;
 mod profile;
 mod prometheus;
 mod refresh;
+mod rekey;
 mod remove;
 mod run;
 mod sample;
@@ -20,6 +21,7 @@ use clap::Subcommand;
 
 use crate::error::Outcome;
 use crate::output::Output;
+use crate::state::NetworkDir;
 
 pub(super) use charter::export;
 
@@ -33,6 +35,9 @@ pub(super) enum Network {
     Up(up::Up),
     /// Run all nodes, portals and synchronisations of a directory in the foreground, and restart any that ends. For systemd and containers.
     Run(run::Run),
+    /// Run the downtime reader of this host in the foreground. `network run` and `network up` start it.
+    #[command(hide = true)]
+    DowntimeReader(super::target::Folder),
     /// Start a small network with a plan and pending claims, for testing an insurer's integration.
     Sample(sample::Sample),
     /// Import a stopped Hyperledger Fabric network into host directories.
@@ -49,6 +54,8 @@ pub(super) enum Network {
     Join(join::Join),
     /// Take missed configuration updates from a file, if this directory can no longer connect to the members. Restarts a running peer.
     Refresh(refresh::Refresh),
+    /// Replace every key of a restored host whose old disk an intruder has read, and say what was exposed. Repeat it until it is done.
+    Rekey(rekey::Rekey),
     /// Show the members and the twelve-word fingerprint of a channel or a network file.
     Show(charter::Show),
     /// Export a channel's network file, for a member that joins later.
@@ -70,6 +77,9 @@ impl Network {
             Self::Init(command) => command.run(output),
             Self::Up(command) => command.run(output).await,
             Self::Run(command) => command.run(output).await,
+            Self::DowntimeReader(folder) => {
+                crate::consortium::downtime::run(&NetworkDir::new(&folder.dir)?, output).await
+            }
             Self::Sample(command) => command.run(output).await,
             Self::Import(command) => command.run(output),
             Self::Down(command) => command.run(output).await,
@@ -77,6 +87,7 @@ impl Network {
             Self::Status(command) => command.run(output).await,
             Self::Draft(command) => command.run(output).await,
             Self::Refresh(command) => command.run(output).await,
+            Self::Rekey(command) => command.run(output).await,
             Self::Join(command) => command.run(output).await,
             Self::Show(command) => command.run(output),
             Self::Export(command) => command.run(output).await,

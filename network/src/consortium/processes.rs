@@ -1,6 +1,7 @@
-//! All processes of a directory: its nodes, portals and synchronisations.
+//! All processes of a directory: its nodes, portals, synchronisations and downtime reader.
 
 use crate::base::launch::Launch;
+use crate::consortium::downtime;
 use crate::consortium::management::sources;
 use crate::consortium::portals::{self, Home};
 use crate::error::Outcome;
@@ -9,8 +10,15 @@ use crate::state::NetworkDir;
 
 pub(crate) fn launches(dir: &NetworkDir) -> Outcome<Vec<Launch>> {
     let mut launches = Vec::from_iter(dir.read()?.nodes.iter().map(bringup::launch_of));
-    launches.extend(Home::all(dir).iter().map(Home::launch));
+    launches.extend(services(dir)?);
+    Ok(launches)
+}
+
+/// The processes that are clients of the nodes.
+pub(crate) fn services(dir: &NetworkDir) -> Outcome<Vec<Launch>> {
+    let mut launches = Vec::from_iter(Home::all(dir).iter().map(Home::launch));
     launches.extend(sources::launches(dir)?);
+    launches.extend(downtime::launch(dir)?);
     Ok(launches)
 }
 
@@ -23,5 +31,6 @@ pub(crate) fn stop_with_services(dir: &NetworkDir) -> Outcome<usize> {
     let file = dir.read()?;
     portals::stop(dir)?;
     sources::stop_all(dir)?;
+    downtime::stop(dir)?;
     bringup::stop(&file)
 }

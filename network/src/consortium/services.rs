@@ -1,4 +1,4 @@
-//! The long-running clients of a network directory: portals and EHR synchronisations.
+//! The long-running clients of a network directory: portals, EHR synchronisations and the downtime reader.
 //!
 //! Each records its operations address in `services/ORGANISATION/NAME.json`, a target file of Prometheus' file-based
 //! discovery. `network status` reads the same files.
@@ -26,8 +26,9 @@ pub(crate) use status::{ServiceStatus, status};
 
 const PORTAL: &str = "portal";
 const SYNC: &str = "sync";
+const DOWNTIME: &str = "downtime";
 
-/// A portal or a synchronisation.
+/// A portal, a synchronisation or a downtime reader.
 pub(crate) struct Service {
     dir: NetworkDir,
     organisation: String,
@@ -42,6 +43,10 @@ impl Service {
 
     pub(crate) fn sync(dir: &NetworkDir, organisation: &str, source: &str) -> Self {
         Self::new(dir, organisation, SYNC, source)
+    }
+
+    pub(crate) fn downtime(dir: &NetworkDir, organisation: &str) -> Self {
+        Self::new(dir, organisation, DOWNTIME, "reader")
     }
 
     fn new(dir: &NetworkDir, organisation: &str, role: &'static str, instance: &str) -> Self {

@@ -21,6 +21,7 @@ mod draft;
 mod host;
 pub(crate) mod key_copies;
 mod manifest;
+pub(crate) mod origin;
 mod pieces;
 mod restic;
 mod restore;

@@ -33,6 +33,7 @@ pub(super) async fn run(
         );
     }
     crate::host::test_network::refuse_exposure(config)?;
+    crate::consortium::rekey::refuse_ca_start(path)?;
     let cas = config.cas.iter().map(open).collect::<Outcome<Vec<_>>>()?;
     let (watched, progress) = (cas.clone(), catch_up.clone());
     let health = Arc::new(move || {

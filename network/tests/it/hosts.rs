@@ -146,7 +146,7 @@ fn said(output: &Output) -> String {
 }
 
 /// The first of a host's ports; no other test gets them.
-fn free_ports() -> u16 {
+pub(crate) fn free_ports() -> u16 {
     static NEXT: AtomicU16 = AtomicU16::new(0);
     let own = (std::process::id() % 8) as u16 * (PLACES / 8);
     let place = || (own + NEXT.fetch_add(1, Ordering::Relaxed)) % PLACES;

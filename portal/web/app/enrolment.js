@@ -1,6 +1,7 @@
 // Enrols this browser as a device of an account, after the user has shown the recovery phrase or a passkey.
 
 import { browserName } from "./browser.js";
+import { succeedsSoon, unlessCutOff } from "./cut-off.js";
 import { unlessOutage } from "./outage.js";
 import { portal } from "./portal.js";
 import { base64, enrolDevice, newDeviceToken, secretsOf } from "./sdk.js";
@@ -37,10 +38,22 @@ export async function enrol(credentials, stays, token = newDeviceToken()) {
     stays,
   });
   // The id comes from the portal, which could name somebody else's.
-  const registered = await unlessOutage(me, me.person.agreed.identity.me(), (it) => it.person.agreed.identity.me());
+  const asking = unlessOutage(me, me.person.agreed.identity.me(), (it) => it.person.agreed.identity.me());
+  const mayReadCopies = member.role === "practitioner" && at.network.downtime;
+  const registered = await (mayReadCopies ? unlessCutOff(asking) : asking);
+  if (!registered) {
+    // Nobody can confirm the account, so this session ends with the browser's tabs.
+    me.kept.stays = false;
+    return { me, hasPasskey: true };
+  }
   if (registered.id !== member.id)
     throw new Mistake(t("The hospitals could not confirm that this account is yours. Please contact your hospital."));
-  if (!registered.encryptionKey) await me.person.registerKey();
+  if (!registered.encryptionKey) {
+    const registering = me.person.registerKey();
+    // Without orderers the key cannot be registered. The session is then temporary, and the next sign-in tries again.
+    if (!mayReadCopies) await registering;
+    else if (!(await succeedsSoon(registering))) me.kept.stays = false;
+  }
   return { me, hasPasskey: Boolean(passkeys) };
 }
 

@@ -81,6 +81,7 @@ const BY_ROLE = {
     visits: { label: t("Visits"), icon: "calendar", load: () => import("./pages/clinician/visits.js") },
     desk,
     money,
+    downtime: { label: t("Downtime copy"), icon: "alert", load: () => import("./pages/clinician/downtime.js") },
     patient: { under: "", load: () => import("./pages/clinician/chart.js") },
     emergency: { under: "", load: () => import("./pages/clinician/emergency.js") },
     billing: { under: "", load: withPlans(() => import("./pages/clinician/billing.js")) },

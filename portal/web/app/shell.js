@@ -33,7 +33,7 @@ function menu(me, here) {
   const routes = routesOf(me.role);
   const current = routes[here]?.under ?? here;
   const links = Object.entries(routes).flatMap(([name, { label, icon: symbol }]) =>
-    label && symbol && (name !== "money" || me.kept.usesToken)
+    label && symbol && isOffered(me, name)
       ? h("a", { href: `#/${name}`, "aria-current": name === current && "page" }, icon(symbol), label)
       : [],
   );
@@ -46,6 +46,12 @@ function menu(me, here) {
     h("div", { class: "tabs" }, links.slice(0, TABS)),
     links.length > TABS && [opener, h("div", { class: "more" }, links.slice(TABS))],
   );
+}
+
+/** @param {Session} me @param {string} page */
+function isOffered(me, page) {
+  if (page === "money") return me.kept.usesToken;
+  return page !== "downtime" || me.portal.network.downtime;
 }
 
 export async function showConnection() {

@@ -1,10 +1,14 @@
 // Error messages: what happened and what to do, followed by the error code for support staff.
 
+import { cutOffNotice } from "./cut-off.js";
 import { h } from "./dom.js";
 import { unreachableText } from "./missing-homes.js";
 import { t } from "./texts.js";
 
 /** @import { CarecordError } from "./sdk.js" */
+
+/** Errors of the gateway, of the vaults' agreement, of the portal's own calls, and of a peer without orderers. */
+const OF_THE_NETWORK = /^CR-(GW-|VLT-001|POR-007|CC-008)/;
 
 /** Invalid input. The message is translated and ready to be shown. */
 export class Mistake extends Error {}
@@ -25,7 +29,8 @@ export function told(thrown) {
       : sentences()[code];
   const rest = effect === "partial" && !unsure && ` ${t("Only part of this was completed. Try again to finish it.")}`;
   const more = code === "CR-POR-011" && h("a", { href: "#/trust" }, t("About this warning"));
-  return [sentence ?? unexpected(), rest, more && " ", more, h("small", { lang: "en" }, `${code}: ${message}`)];
+  const cause = (unsure || missingHomes || OF_THE_NETWORK.test(code)) && cutOffNotice();
+  return [sentence ?? unexpected(), rest, cause, more && " ", more, h("small", { lang: "en" }, `${code}: ${message}`)];
 }
 
 const unexpected = () => t("Something went wrong. Try again, and contact your hospital if it keeps happening.");

@@ -20,6 +20,7 @@ pub mod codes;
 #[cfg(feature = "cli")]
 pub mod commands;
 pub mod contacts;
+pub mod downtime;
 pub mod error;
 pub mod homes;
 pub mod insurer;
@@ -28,6 +29,7 @@ pub mod output;
 pub mod record_numbers;
 pub mod restored;
 pub mod session;
+pub mod signed;
 pub mod state;
 pub mod wallet;
 

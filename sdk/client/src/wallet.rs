@@ -105,6 +105,11 @@ impl Wallet {
         key_in(&folder(user).join(NEXT_FILE))
     }
 
+    /// Whether there is a next key, because a rotation has not ended.
+    pub fn is_rotating(user: &UserEntry) -> bool {
+        folder(user).join(NEXT_FILE).exists()
+    }
+
     /// Puts the next key, which is registered, in the place of the present one, and keeps that.
     pub fn exchange(user: &UserEntry) -> Outcome<()> {
         Self::use_next(user)?;
@@ -298,12 +303,17 @@ pub fn key_hash(user: &UserEntry) -> Outcome<KeyHash> {
 
 /// The same of a certificate, PEM.
 pub fn key_hash_of(certificate: &[u8]) -> Outcome<KeyHash> {
+    let hash = Sha256::digest(public_key_of(certificate)?);
+    Ok(KeyHash::new(hex::encode(hash)).expect("32 bytes are 64 hexadecimal digits"))
+}
+
+/// The SubjectPublicKeyInfo of a certificate in PEM.
+pub(crate) fn public_key_of(certificate: &[u8]) -> Outcome<Vec<u8>> {
     let unusable = |reason: String| Failure::new(Code::Certificate, reason);
     let block = pem::parse(certificate).map_err(|error| unusable(error.to_string()))?;
     let (_, certificate) = x509_parser::parse_x509_certificate(block.contents())
         .map_err(|error| unusable(error.to_string()))?;
-    let hash = Sha256::digest(certificate.public_key().raw);
-    Ok(KeyHash::new(hex::encode(hash)).expect("32 bytes are 64 hexadecimal digits"))
+    Ok(certificate.public_key().raw.to_vec())
 }
 
 /// Beside the folders `msp` and `tls` of the person.

@@ -22,6 +22,7 @@ import { fetched, relayed } from "./wire/web.js";
  * @property {Record<string, string>} names by MSP id
  * @property {Record<string, string>} [titles] the organisations' display names, by MSP id
  * @property {boolean} [demo] whether this browser may try the accounts of `carecord portal demo`
+ * @property {boolean} [downtime] whether its hospital keeps downtime copies
  * @property {string[]} roles that people can ask for
  * @property {boolean} outbox whether codes stand on a page in place of being sent
  * @property {string | null} [country] the ISO code that is assumed for a phone number in local format

@@ -9,8 +9,10 @@
 
 mod care;
 mod chart;
+mod downtime;
 mod ehr;
 mod facade;
+mod local_key;
 mod question;
 mod resource;
 mod sync;
@@ -21,6 +23,7 @@ use carecord_client::error::Outcome;
 use carecord_client::session::{from_sdk, retry};
 use carecord_sdk::NO_SUCH_FUNCTION;
 
+pub use downtime::DowntimeReader;
 pub use facade::{Admit, Fhir};
 pub use question::Question;
 pub use sync::{Sync, SyncObserver, SyncRound};

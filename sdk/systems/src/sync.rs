@@ -30,8 +30,8 @@ use carecord_client::wallet::Wallet;
 use clap::Args;
 
 use crate::ehr::{Ehr, Source};
+use crate::local_key::LocalKey;
 use crate::resource::structure::is_id;
-use copy::CopyKey;
 use journal::Journal;
 pub use observer::{SyncObserver, SyncRound};
 use round::{Options, Rounds};
@@ -105,7 +105,7 @@ impl Sync {
         let journal = Journal::open(
             &folder,
             (&self.ehr.address(), &writer.mark()),
-            CopyKey::new(&secret),
+            LocalKey::new(&secret, copy::KEY_PURPOSE),
             self.moved,
         )?;
         let every = self.every.unwrap_or(if matches!(source, Source::Export(..)) {

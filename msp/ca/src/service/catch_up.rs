@@ -74,6 +74,25 @@ impl Ca {
         Ok(writer.apply(change)?)
     }
 
+    /// Gives `registrar` the secret `secret`, and all other identities one that nobody knows.
+    pub fn replace_secrets(&self, registrar: &str, secret: &str) -> Result<(), Error> {
+        let of_registrar = self.secrets.hash(secret)?;
+        let unknown = self.secrets.hash(&crate::make_secret()?)?;
+        let writer = self.store.writer();
+        let mut change = Change::default();
+        for identity in self.store.identities() {
+            let mut identity = identity?;
+            identity.secret.clone_from(if identity.id == registrar {
+                &of_registrar
+            } else {
+                &unknown
+            });
+            identity.failed_attempts = 0;
+            change.put_identity(&identity);
+        }
+        Ok(writer.apply(change)?)
+    }
+
     /// An invitation that was open at the time of the backup may have been used or withdrawn since.
     fn expire_invitation(&self, id: &str) -> Result<(), Error> {
         let writer = self.store.writer();

@@ -84,6 +84,7 @@ impl Register {
         let found = file.user(name);
         if let Ok(user) = &found {
             self.check_same(user)?;
+            output.note(&format!("{name} is in this directory already, and keeps their keys. To add another person, use another name"));
         } else if found.as_ref().is_err_and(|failure| failure.code() != Code::Unknown.text()) {
             found?;
         } else {

@@ -102,7 +102,9 @@ impl Status {
             return Ok(());
         }
         let is_clock_off = shown.members.values().flatten().any(Seen::has_wrong_clock);
-        let hint = if is_clock_before_certificates(&session) {
+        let hint = if crate::consortium::rekey::is_unfinished(session.dir()) {
+            "this host's keys are being replaced, and the copied ones may still be accepted. Finish `carecord network rekey`"
+        } else if is_clock_before_certificates(&session) {
             "this host's certificates are not valid yet, so its clock is probably behind. See `carecord explain CarecordClockWrong`"
         } else if is_clock_off {
             "the members' clocks differ, which can cause the other problems. See `carecord explain CarecordClockWrong`"

@@ -333,6 +333,9 @@ fn refuse_second_start(dir: &NetworkDir, file: &NetworkFile) -> Outcome<()> {
 /// Starts the synchronisations and the portals; answers the addresses of the portals that serve. The network is up without them.
 fn with_portals(dir: &NetworkDir, output: Output) -> Vec<String> {
     crate::consortium::management::sources::start_all(dir, output);
+    if let Err(failure) = crate::consortium::downtime::start(dir) {
+        output.note(&format!("the downtime reader is not running: {failure}"));
+    }
     let started = |home: &Home| match home.start().and_then(|()| home.config()) {
         Ok(config) => Some(config.url()),
         Err(failure) => {

@@ -2,6 +2,7 @@
 
 mod approval;
 mod channels;
+mod downtime;
 mod hosts;
 mod joining;
 mod local;
@@ -262,7 +263,7 @@ impl<'a> Run<'a> {
             Step::Join => Ok(()),
             Step::Await(member) => block_on(self.await_member(main, member)),
             Step::Admit(member) => block_on(self.admit(main, member, seen)),
-            Step::AddOrderer(member) => block_on(self.add_orderer(main, member)),
+            Step::AddOrderer { member, .. } => block_on(self.add_orderer(main, member)),
             Step::RemoveOrderer(member) => block_on(self.remove_orderer(main, member)),
             Step::RemoveMember(name) => block_on(self.dismiss(main, name)),
             Step::Home { hospital, witnesses, .. } => {
@@ -286,6 +287,9 @@ impl<'a> Run<'a> {
             )),
             Step::Portal(wanted, _) => portal::configure(self.dir, self.own, wanted),
             Step::RemovePortal => portal::retire(self.dir),
+            Step::DesignateReader(member) => self.designate_reader(main, member, seen),
+            Step::Downtime => crate::consortium::downtime::enable(self.dir),
+            Step::RemoveDowntime => block_on(self.retire_reader(main, seen)),
             Step::Source(wanted) => self.run_source(wanted),
             Step::RemoveSource(name) => sources::retire(self.dir, name),
             Step::Backups(wanted) => self.schedule_backups(wanted),

@@ -106,7 +106,7 @@ pub(super) fn with_later_changes(
             && matches!(
                 step,
                 Admit(_)
-                    | AddOrderer(_)
+                    | AddOrderer { .. }
                     | RemoveOrderer(_)
                     | Home { leaving: Some(_), .. }
                     | Jurisdiction(..)

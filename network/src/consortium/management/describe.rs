@@ -41,6 +41,7 @@ struct Described<'a> {
     home_channel: Option<bool>,
     witnesses: Option<Vec<&'a String>>,
     circles: Option<Vec<&'a String>>,
+    downtime: Option<bool>,
     portal: Option<Portal>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     ehr: Vec<Ehr>,
@@ -113,6 +114,7 @@ impl<'a> Described<'a> {
             jurisdiction: member.jurisdiction.as_ref().map(ToString::to_string),
             home_channel: (kind == OrgKind::Hospital && home.is_none()).then_some(false),
             witnesses: home.map(|it| it.witnesses.iter().collect()),
+            downtime: member.has_approved_reader().then_some(true),
             ..Self::default()
         }
     }

@@ -55,6 +55,7 @@ pub(crate) struct Member {
     pub(crate) witnesses: Option<Names>,
     pub(crate) circles: Option<Names>,
     pub(crate) jurisdiction: Option<Spanned<Jurisdiction>>,
+    pub(crate) downtime: Option<Spanned<bool>>,
     pub(crate) portal: Option<Spanned<Portal>>,
     #[serde(default)]
     pub(crate) ehr: Vec<Spanned<Ehr>>,
@@ -201,17 +202,24 @@ impl Consortium {
                 it.jurisdiction
             ])
         };
-        let all = json!([
+        let mut all = json!([
             self.revision,
             self.channel,
             self.retention,
             Vec::from_iter(self.members.iter().map(shared))
         ]);
+        // A file without downtime readers has the digest that earlier releases give it.
+        let readers = self.members.iter().filter(|member| member.has_downtime_reader());
+        all.as_array_mut().expect("an array").extend(readers.map(|member| json!(member.name)));
         hex::encode(sha256(&[all.to_string().as_bytes()]))
     }
 }
 
 impl Member {
+    pub(crate) fn has_downtime_reader(&self) -> bool {
+        self.downtime.as_ref().is_some_and(|wanted| *wanted.get_ref())
+    }
+
     pub(crate) fn name(&self) -> &str {
         self.name.get_ref()
     }

@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use carecord_health::governance::Jurisdiction;
 use carecord_health::homes::Home;
-use carecord_health::ids::Commitment;
+use carecord_health::identity::Designation;
+use carecord_health::ids::{Commitment, MspId};
 use carecord_health::page::PAGE_MAX;
 use carecord_health::vocabulary::OrgKind;
 use carecord_sdk::health::calls;
@@ -42,6 +43,14 @@ pub(super) struct ObservedMember {
     pub(super) revision: u32,
     pub(super) file_hash: Option<Commitment>,
     pub(super) home: Option<ObservedHome>,
+    /// Its downtime readers, including those that wait for approval.
+    pub(super) readers: Vec<Designation>,
+}
+
+impl ObservedMember {
+    pub(super) fn has_approved_reader(&self) -> bool {
+        self.readers.iter().any(|reader| reader.is_approved)
+    }
 }
 
 pub(super) struct ObservedHome {
@@ -81,6 +90,7 @@ impl Observed {
                 jurisdiction: settings.jurisdiction,
                 revision: settings.revision.unwrap_or(0),
                 file_hash: settings.file_hash,
+                readers: readers(main, own, &msp_id).await?,
                 home: homes
                     .iter()
                     .find(|it| it.hospital == msp_id)
@@ -155,6 +165,26 @@ async fn incomplete_circles(main: Main<'_>, own: &str) -> Outcome<BTreeSet<Strin
         }
     }
     Ok(found)
+}
+
+async fn readers(main: Main<'_>, own: &str, member: &MspId) -> Outcome<Vec<Designation>> {
+    let mut readers = Vec::new();
+    let mut after = String::new();
+    loop {
+        let page = match main
+            .call(own, calls::identity::list_designations(member, &after, PAGE_MAX))
+            .await
+        {
+            // The host's peer is of an earlier release.
+            Err(failure) if failure.code() == carecord_sdk::NO_SUCH_FUNCTION => return Ok(readers),
+            page => page?,
+        };
+        readers.extend(page.items.into_iter().filter(|found| found.is_reader));
+        if page.next.is_empty() {
+            return Ok(readers);
+        }
+        after = page.next;
+    }
 }
 
 /// The ledger lists each period's versions from the oldest to the newest.

@@ -9,6 +9,7 @@ use super::file::{Backups, Ehr, Host, Member, Monitoring, Own, Portal, Retention
 use super::observed::Observed;
 use super::progress::Progress;
 use super::{portal, sources};
+use crate::consortium::downtime;
 use crate::host::backup::schedule::Settings;
 use crate::host::bringup::scrape;
 
@@ -16,7 +17,10 @@ pub(super) enum Step<'a> {
     Join,
     Await(&'a Member),
     Admit(&'a Member),
-    AddOrderer(&'a Member),
+    AddOrderer {
+        member: &'a Member,
+        is_after_removals: bool,
+    },
     RemoveOrderer(&'a Member),
     Home {
         hospital: &'a Member,
@@ -26,6 +30,7 @@ pub(super) enum Step<'a> {
     Circle([&'a Member; 2]),
     Jurisdiction(&'a Member, &'a Jurisdiction),
     Retention(&'a Retention),
+    DesignateReader(&'a Member),
     AddHost(&'a Member, &'a Host),
     RemoveHost(&'a Member, Host),
     RemoveMember(String),
@@ -33,6 +38,8 @@ pub(super) enum Step<'a> {
     /// With the public address that it loses.
     Portal(&'a Portal, Option<String>),
     RemovePortal,
+    Downtime,
+    RemoveDowntime,
     Source(&'a Ehr),
     RemoveSource(String),
     Backups(&'a Backups),
@@ -48,6 +55,7 @@ const MONITORING_MARKER: &str = "monitoring";
 /// The steps that change the network, whoever takes them. Only this member's circles are among them.
 pub(super) fn shared<'a>(own: Own<'a>, seen: &Observed, progress: Progress<'_>) -> Vec<Step<'a>> {
     let (file, mut steps) = (own.file, Vec::new());
+    let is_after_removals = can_spare_leaving_orderers(own, seen);
     for member in &file.members {
         let known = seen.members.get(member.name());
         match known {
@@ -56,7 +64,7 @@ pub(super) fn shared<'a>(own: Own<'a>, seen: &Observed, progress: Progress<'_>) 
             _ => {}
         }
         match (known.map(|known| known.orders), *member.orderer.get_ref()) {
-            (Some(false), true) => steps.push(Step::AddOrderer(member)),
+            (Some(false), true) => steps.push(Step::AddOrderer { member, is_after_removals }),
             (Some(true), false) => steps.push(Step::RemoveOrderer(member)),
             _ => {}
         }
@@ -64,6 +72,9 @@ pub(super) fn shared<'a>(own: Own<'a>, seen: &Observed, progress: Progress<'_>) 
         let wanted = member.jurisdiction.as_ref().map(|it| it.get_ref());
         let is_new = known.and_then(|it| it.jurisdiction.as_ref()) != wanted;
         steps.extend(wanted.filter(|_| is_new).map(|it| Step::Jurisdiction(member, it)));
+        if member.has_downtime_reader() && !known.is_some_and(|known| known.has_approved_reader()) {
+            steps.push(Step::DesignateReader(member));
+        }
         let present = seen.hosts_of(member.name());
         for host in member.hosts().skip(1) {
             let step = Step::AddHost(member, host);
@@ -84,6 +95,13 @@ pub(super) fn shared<'a>(own: Own<'a>, seen: &Observed, progress: Progress<'_>) 
     steps.extend(unlisted.cloned().map(Step::RemoveMember));
     steps.extend(Some(Step::RecordRevision).filter(|it| it.is_unfinished(progress)));
     steps
+}
+
+/// Whether members with an orderer are leaving, and the others have a majority. A leaving one may be down, and no orderer is added then.
+fn can_spare_leaving_orderers(own: Own<'_>, seen: &Observed) -> bool {
+    let ordering = Vec::from_iter(seen.members.iter().filter(|(_, member)| member.orders));
+    let leaving = ordering.iter().filter(|(name, _)| own.file.member(name).is_none()).count();
+    leaving > 0 && 2 * leaving < ordering.len()
 }
 
 fn home<'a>(own: Own<'a>, seen: &Observed, hospital: &'a Member) -> Option<Step<'a>> {
@@ -114,6 +132,10 @@ pub(super) fn local<'a>(
                 Step::RemovePortal,
                 applied.is_some_and(|it| it.member.portal.is_some()) && portal::of(dir).is_some(),
             ),
+        }
+        match own.member.has_downtime_reader() {
+            true => add(Step::Downtime, !downtime::runs(dir)),
+            false => add(Step::RemoveDowntime, downtime::is_enabled(dir)),
         }
         for wanted in own.member.ehr.iter().map(|it| it.get_ref()) {
             add(Step::Source(wanted), !sources::is_current(dir, wanted));
@@ -155,11 +177,13 @@ impl Step<'_> {
         match self {
             Self::Join => 0,
             Self::Await(_) => 1,
+            Self::AddOrderer { is_after_removals: true, .. } => 6,
             // One stage, because Raft may accept an addition only after the removal of a dead orderer.
-            Self::Admit(_) | Self::AddOrderer(_) | Self::RemoveOrderer(_) => 2,
+            Self::Admit(_) | Self::AddOrderer { .. } | Self::RemoveOrderer(_) => 2,
             Self::Home { .. } | Self::Circle(_) | Self::Jurisdiction(..) | Self::Retention(_) => 3,
-            Self::RemoveHost(..) => 4,
-            Self::RecordRevision => 6,
+            Self::RemoveHost(..) | Self::DesignateReader(_) => 4,
+            Self::Downtime | Self::RemoveDowntime => 5,
+            Self::RecordRevision => 7,
             Self::AddHost(..) | Self::RemoveMember(_) => 5,
             Self::Portal(..) | Self::RemovePortal | Self::Source(_) | Self::RemoveSource(_) => 5,
             Self::Backups(_) | Self::RemoveBackups | Self::Monitoring(_) => 5,
@@ -190,6 +214,8 @@ impl Step<'_> {
             self,
             Portal(..)
                 | RemovePortal
+                | Downtime
+                | RemoveDowntime
                 | Source(_)
                 | RemoveSource(_)
                 | Backups(_)
@@ -206,6 +232,7 @@ impl Step<'_> {
             Self::RemoveOrderer(member) => Some(format!("orderer@{}", member.name())),
             Self::Portal(_, lost) => lost.clone(),
             Self::RemovePortal => Some("portal".to_owned()),
+            Self::RemoveDowntime => Some("downtime".to_owned()),
             Self::RemoveBackups => Some("backups".to_owned()),
             _ => None,
         }
@@ -231,8 +258,16 @@ impl Step<'_> {
     pub(super) fn consequences(&self, own: Own<'_>) -> Vec<&'static str> {
         use Step::*;
         let is_channel = matches!(self, Home { .. } | Circle(_));
-        let is_scraped =
-            matches!(self, Home { .. } | Portal(..) | RemovePortal | Source(_) | RemoveSource(_));
+        let is_scraped = matches!(
+            self,
+            Home { .. }
+                | Portal(..)
+                | RemovePortal
+                | Downtime
+                | RemoveDowntime
+                | Source(_)
+                | RemoveSource(_)
+        );
         let is_shared =
             own.is_first() && !self.is_local() && !matches!(self, Join | RecordRevision);
         let all = [
@@ -254,7 +289,9 @@ impl fmt::Display for Step<'_> {
             Self::Join => write!(f, "start this host's nodes on the main channel"),
             Self::Await(member) => write!(f, "let {} join", member.name()),
             Self::Admit(it) => write!(f, "add the member {} at {}", it.name(), it.first_host()),
-            Self::AddOrderer(member) => write!(f, "let {} order the main channel", member.name()),
+            Self::AddOrderer { member, .. } => {
+                write!(f, "let {} order the main channel", member.name())
+            }
             Self::RemoveOrderer(member) => {
                 write!(f, "take the orderer of {} off the main channel", member.name())
             }
@@ -293,6 +330,13 @@ impl fmt::Display for Step<'_> {
                 lost.iter().try_for_each(|it| write!(f, ", and end the passkeys and links of {it}"))
             }
             Self::RemovePortal => write!(f, "stop the portal, and keep its data"),
+            Self::DesignateReader(member) => write!(
+                f,
+                "let {} keep downtime copies, which it can read without another member",
+                member.name()
+            ),
+            Self::Downtime => write!(f, "run the downtime reader"),
+            Self::RemoveDowntime => write!(f, "stop the downtime reader, and delete its copies"),
             Self::Source(ehr) => write!(
                 f,
                 "synchronise {} from {:?} with the options {:?}",

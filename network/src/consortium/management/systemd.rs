@@ -270,7 +270,7 @@ fn check_passphrase(dir: &NetworkDir, passphrase: Option<&str>) -> Outcome<()> {
     for node in file.nodes_of("ca") {
         for ca in NodeConfig::load(&node.config_file)?.cas {
             let of_node = ca.passphrase().ok().flatten();
-            passphrase = passphrase.or(of_node.map(|text| text.to_string()));
+            passphrase = passphrase.or_else(|| of_node.map(|text| text.to_string()));
         }
     }
     for organisation in &file.organisations {

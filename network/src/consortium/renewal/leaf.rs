@@ -76,6 +76,18 @@ impl Leaf {
 
     /// A certificate (PEM) with the same subject, key, hosts and attributes, signed with the key of `ca`.
     pub(super) fn successor(&self, ca: &Authority, days: Option<u32>) -> Outcome<String> {
+        self.issue(ca, days, &self.der)
+    }
+
+    /// The same for the key of the certificate `other` (PEM).
+    pub(super) fn successor_for(&self, ca: &Authority, other: &str) -> Outcome<String> {
+        let other = pem::parse(other).map_err(|error| unusable(&self.slot.certificate, error))?;
+        self.issue(ca, Some(DAYS), other.contents())
+    }
+
+    fn issue(&self, ca: &Authority, days: Option<u32>, with_key: &[u8]) -> Outcome<String> {
+        let (_, with_key) = parse_x509_certificate(with_key)
+            .map_err(|error| unusable(&self.slot.certificate, error))?;
         let (_, parsed) = parse_x509_certificate(&self.der)
             .map_err(|error| unusable(&self.slot.certificate, error))?;
         let Certificate { common_name, units, hosts, .. } = self.certificate.clone();
@@ -87,7 +99,7 @@ impl Leaf {
             common_name,
             units,
             anonymous: parsed.subject().iter_organization().next().is_none(),
-            public_key: parsed.public_key().raw.to_vec(),
+            public_key: with_key.public_key().raw.to_vec(),
             hosts,
             attributes: self.attributes(),
             purpose,

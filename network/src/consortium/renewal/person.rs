@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::time::Duration;
 
-use carecord_ca::{Issued, Person, Validity};
+use carecord_ca::{Issued, KeyKind, Organisation, Person, Validity};
 use carecord_msp::{Msp, MspVersion, keystore};
 use carecord_sdk::health::calls;
 
@@ -11,7 +11,7 @@ use super::at_ca::{self, Asked};
 use super::leaf::{Leaf, Slot, Usage};
 use super::{Issuer, Renewed, failed, organisation, replaced, until};
 use crate::base::certificates::DAYS;
-use crate::base::tls_pairs;
+use crate::base::{hsm, tls_pairs};
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
@@ -98,16 +98,34 @@ fn with_keys(
     days: u32,
 ) -> Outcome<(String, Issued)> {
     let (_, authority) = organisation(session, &user.organisation)?;
+    Ok((old.successor(authority.ca(), Some(days))?, new_tls(&authority, user, days)?))
+}
+
+/// A TLS certificate for a new key.
+pub(crate) fn new_tls(authority: &Organisation, user: &UserEntry, days: u32) -> Outcome<Issued> {
+    let old = Slot::new(Usage::Signing, &user.certificate_file, &user.key_file).read()?;
     let validity = Validity::days_from(now_unix_s(), days);
-    let person = Person {
-        name: user.name.clone(),
-        role: user.role.clone(),
-        admin: user.admin,
-        key: Default::default(),
-    };
-    let common_name = &old.certificate.common_name;
-    let tls = authority.person_tls(&person, common_name, validity).map_err(failed)?;
-    Ok((old.successor(authority.ca(), Some(days))?, tls))
+    authority.person_tls(&person_of(user), &old.certificate.common_name, validity).map_err(failed)
+}
+
+/// A signing certificate for a new key, with all attributes of the present one. A key in an HSM stays.
+pub(crate) fn new_key(authority: &Organisation, user: &UserEntry) -> Outcome<Issued> {
+    let old = Slot::new(Usage::Signing, &user.certificate_file, &user.key_file).read()?;
+    if hsm::uri_in(&user.key_file).is_some() {
+        let certificate_pem = old.successor(authority.ca(), Some(DAYS))?;
+        return Ok(Issued { certificate_pem, key_pem: old.credential()?.key_pem });
+    }
+    let validity = Validity::days_from(now_unix_s(), DAYS);
+    let fresh = authority.person(&person_of(user), &old.certificate.common_name, validity);
+    let fresh = fresh.map_err(failed)?;
+    let certificate_pem = old.successor_for(authority.ca(), &fresh.certificate_pem)?;
+    Ok(Issued { certificate_pem, key_pem: fresh.key_pem })
+}
+
+fn person_of(user: &UserEntry) -> Person {
+    let kinds = [KeyKind::P384, KeyKind::Ed25519];
+    let key = kinds.into_iter().find(|kind| kind.name() == user.key_kind).unwrap_or_default();
+    Person { name: user.name.clone(), role: user.role.clone(), admin: user.admin, key }
 }
 
 /// A certificate of another organisation's CA for a user's signing key.

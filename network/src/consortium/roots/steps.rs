@@ -39,6 +39,8 @@ pub(crate) struct Rotation<'a> {
     own: &'a OrganisationEntry,
     folder: OrganisationFolder,
     record_file: PathBuf,
+    /// Whether this host has a copy of the CA keys, while another host runs the CA.
+    is_further_host: bool,
     _lock: File,
 }
 
@@ -61,7 +63,14 @@ impl<'a> Rotation<'a> {
                     .hint("run this command on the host that has its CA")
             })?;
         let record_file = folder.msp().with_file_name("rotation.json");
-        Ok(Self { session, own, folder, _lock: alone(&record_file)?, record_file })
+        let is_further_host =
+            session.file().is_host() && ca_of(session.file(), organisation).is_err();
+        Ok(Self { session, own, folder, is_further_host, _lock: alone(&record_file)?, record_file })
+    }
+
+    /// For the CA's own host, whose `session` leaves out the CA node because that must stay down.
+    pub(crate) fn without_ca(session: &'a Session, organisation: &str) -> Outcome<Self> {
+        Ok(Self { is_further_host: false, ..Self::open(session, organisation)? })
     }
 
     /// `None` if no rotation is in progress.
@@ -98,11 +107,11 @@ impl<'a> Rotation<'a> {
 
     /// Issues from the new roots, and renews every certificate in the directory for its present key.
     pub(crate) async fn activate(&self, force: bool) -> Outcome<()> {
-        let mut record = self.record_in([Phase::Added, Phase::Active])?;
+        let record = self.record_in([Phase::Added, Phase::Active])?;
         let earliest = record.since_unix_s.saturating_add(PROPAGATION_S);
         if record.phase == Phase::Added
             && self.session.file().is_host()
-            && !self.is_further_host()
+            && !self.is_further_host
             && now_unix_s() < earliest
             && !force
         {
@@ -111,6 +120,17 @@ impl<'a> Rotation<'a> {
                 .failure("other machines may not have learnt the new roots yet")
                 .hint(hint));
         }
+        let record = self.issue_from_new_roots().await?;
+        let renewals = Box::pin(renewal::due(self.session)).await?;
+        self.refuse_local_holders(&record).await.map_err(|refusal| {
+            renewals.into_iter().find_map(|(_, renewed)| renewed.err()).unwrap_or(refusal)
+        })?;
+        self.reissue_descriptor()
+    }
+
+    /// The part of [`Self::activate`] that renews no certificate.
+    pub(crate) async fn issue_from_new_roots(&self) -> Outcome<Record> {
+        let mut record = self.record_in([Phase::Added, Phase::Active])?;
         // The organisation may have joined a channel since the roots were added.
         let mut channels = Channel::all(self.session, &self.own.name).await?;
         self.follow_ca_host(&channels, &record, Phase::Active)?;
@@ -118,11 +138,7 @@ impl<'a> Rotation<'a> {
         self.switch_issuer(&mut record).await?;
         // Users on other machines renew when they see the new roots listed first.
         publish(self.session, &mut channels, &record).await?;
-        let renewals = Box::pin(renewal::due(self.session)).await?;
-        self.refuse_local_holders(&record).await.map_err(|refusal| {
-            renewals.into_iter().find_map(|(_, renewed)| renewed.err()).unwrap_or(refusal)
-        })?;
-        self.reissue_descriptor()
+        Ok(record)
     }
 
     /// Removes the old roots and deletes their keys.
@@ -153,7 +169,7 @@ impl<'a> Rotation<'a> {
     }
 
     fn create(&self, channels: &[Channel<'_>], days: u32) -> Outcome<()> {
-        if self.is_further_host() {
+        if self.is_further_host {
             return Err(self
                 .failure("new roots are created on the host that runs the CA")
                 .hint("then copy them here with `carecord peer export` and `carecord peer add`"));
@@ -219,18 +235,13 @@ impl<'a> Rotation<'a> {
         Card::issue(&session, &self.own.name, Card::read(&Card::own_file(session.dir()))?.kind)
     }
 
-    /// Whether this host has a copy of the CA keys, while another host runs the CA.
-    fn is_further_host(&self) -> bool {
-        self.session.file().is_host() && ca_of(self.session.file(), &self.own.name).is_err()
-    }
-
     fn follow_ca_host(
         &self,
         channels: &[Channel<'_>],
         record: &Record,
         phase: Phase,
     ) -> Outcome<()> {
-        if self.is_further_host() && !channels.iter().all(|it| it.has_reached(&record.at(phase))) {
+        if self.is_further_host && !channels.iter().all(|it| it.has_reached(&record.at(phase))) {
             return Err(self
                 .failure("the host that runs the CA has not completed this step")
                 .hint("run the command there first"));

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use serde::Serialize;
 
-use super::{PORTAL, Service};
+use super::{SYNC, Service};
 use crate::base::process::Process;
 use crate::base::supervisor;
 use crate::consortium::portals::Home;
@@ -34,14 +34,15 @@ pub(crate) fn status(dir: &NetworkDir, file: &NetworkFile) -> Vec<ServiceStatus>
         if is_standby { ServiceStatus { health: "standby", ..status } } else { status }
     };
     let syncs = file.organisations.iter().flat_map(|it| Service::syncs(dir, &it.name));
-    let syncs = syncs.map(|sync| ask(&sync, &sync.pid_file()));
+    let reader = crate::consortium::downtime::service(dir).ok().flatten();
+    let syncs = syncs.chain(reader).map(|sync| ask(&sync, &sync.pid_file()));
     Home::all(dir).into_iter().map(of_portal).chain(syncs).collect()
 }
 
 fn ask(service: &Service, pid_file: &Path) -> ServiceStatus {
     let (process, address) = (Process::of_file(pid_file), service.address());
     // A synchronisation that was started by hand may have been stopped on purpose.
-    let should_run = service.role == PORTAL
+    let should_run = service.role != SYNC
         || supervisor::manages(pid_file)
         || crate::consortium::management::sources::is_configured(&service.dir, &service.name);
     let (health, problem) = match process.map(|_| address.map(bringup::service_healthy)) {

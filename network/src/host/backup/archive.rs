@@ -13,10 +13,11 @@ use crate::state::NetworkFile;
 
 pub(super) const NETWORK_FILE: &str = "network.json";
 /// What belongs to this machine or to a running process, or is copied in another way.
-const LEFT_OUT: [&str; 17] = [
+const LEFT_OUT: [&str; 18] = [
+    "downtime/copies",
     "logs",
     "restic-cache",
-    "service.lock",
+    "*.lock",
     "unfinished",
     "nodes/*/data",
     "nodes/*/chain.tmp",

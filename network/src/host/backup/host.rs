@@ -36,6 +36,7 @@ pub(crate) fn check_passphrase(passphrase: &str) -> Outcome<()> {
 
 pub(crate) fn back_up_host(job: &Job, dir: &NetworkDir, passphrase: &str) -> Outcome<Listed> {
     check_passphrase(passphrase)?;
+    super::origin::refuse_exposed(dir, passphrase)?;
     let file = dir.read()?;
     let msp_id = file.organisations.first().map(|own| own.msp_id.clone()).unwrap_or_default();
     let host = NodeEntry {

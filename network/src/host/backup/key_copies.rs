@@ -32,16 +32,17 @@ pub(crate) fn save(dir: &NetworkDir, file: &NetworkFile, users: &[UserEntry]) ->
     let Some(settings) = Settings::load(dir)? else { return Ok(()) };
     let copied = || {
         settings.require_target()?;
-        let sealed = phrase_encryption::seal(
-            &archive_of(dir, file, users)?,
-            &passphrase(&settings.passphrase_file)?,
-        )?;
+        let passphrase = passphrase(&settings.passphrase_file)?;
+        super::origin::refuse_exposed(dir, &passphrase)?;
+        let sealed = phrase_encryption::seal(&archive_of(dir, file, users)?, &passphrase)?;
         let name = format!("{:032x}.{EXTENSION}", rand::random::<u128>());
         let copies = settings.key_copies(&settings.to);
         replace_secret(&copies.join(NEW).join(name), &sealed)?;
         super::restic::upload(dir, &settings, &copies, "keys", UPLOAD_TIMEOUT)
     };
     copied().map_err(|failure: Failure| {
+        // This starts a backup, so `network status` fails until one succeeds again.
+        let _ = dir.note_new_key();
         let hint = format!(
             "nobody was registered, because the new keys would be lost with this host. Repeat the command after this: {}",
             failure.what_to_do()

@@ -19,6 +19,7 @@ const PROGRAM: &str = "restic";
 /// In the host directory. Without it, each upload would download the repository's index.
 const CACHE: &str = "restic-cache";
 const SETUP_TIMEOUT: Duration = Duration::from_secs(60);
+const UNLOCK_TIMEOUT: Duration = Duration::from_secs(10);
 /// How much of restic's message a failure shows.
 const MESSAGE_BYTES_MAX: u64 = 2_000;
 
@@ -39,7 +40,10 @@ pub(super) fn upload(
 ) -> Outcome<()> {
     let name = directory.file_name().unwrap_or_default();
     let words = ["backup".as_ref(), "--tag".as_ref(), OsStr::new(tag), "--".as_ref(), name];
-    run(dir, settings, carecord_files::directory_of(directory), &words, timeout)
+    // This removes only stale locks, such as that of a `restic prune` that was killed.
+    let unlock = || run(dir, settings, dir.root(), &["unlock"], UNLOCK_TIMEOUT);
+    let back_up = || run(dir, settings, carecord_files::directory_of(directory), &words, timeout);
+    back_up().or_else(|failure| unlock().map_err(|_| failure).and_then(|()| back_up()))
 }
 
 /// Does nothing if the schedule names no repository.
@@ -54,7 +58,7 @@ fn run(
     let failed = |cause: String| {
         Failure::new(Code::BackupCopy, format!("{PROGRAM}: {cause}"))
             .at(repository_file.display())
-            .hint("check that restic is installed, and reaches the repository in this file with the backups' passphrase")
+            .hint("restic must be installed, and reach the repository in this file. A repository keeps its first passphrase, so a new passphrase needs a new repository")
     };
     let of_system = |error: std::io::Error| failed(error.to_string());
     let mut said = tempfile::tempfile_in(dir.root()).map_err(of_system)?;

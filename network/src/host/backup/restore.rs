@@ -102,6 +102,7 @@ pub fn restore_host(from: &Path, to: &Path, passphrase: &str) -> Outcome<Restore
     let mut file = serde_json::from_slice(&file).map_err(|error| damaged(from, error))?;
     super::key_copies::restore(&dir, &mut file, (from, &manifest), passphrase)?;
     prepare_host(&dir, &mut file, &manifest)?;
+    super::origin::record(&dir, passphrase)?;
     super::unfinished::mark(&dir)?;
     super::status::record(&dir, &manifest)?;
     sync_folders(dir.root()).map_err(failed)?;

@@ -111,15 +111,18 @@ fn invalid(cause: &str) -> Failure {
 }
 
 /// Lets one process at a time take the host's scheduled backups. `None` if another has the lock.
-///
-/// The lock is on the directory, because a change of the schedule replaces its file.
 pub(crate) fn try_lock(dir: &NetworkDir) -> Option<File> {
-    File::open(dir.root()).ok().filter(|it| it.try_lock().is_ok())
+    lock_file(dir).ok().filter(|file| file.try_lock().is_ok())
+}
+
+/// A file of its own: a change of the schedule replaces `backup.toml`, and the directory's lock would hold up registrations.
+fn lock_file(dir: &NetworkDir) -> std::io::Result<File> {
+    crate::base::lock_file(&dir.root().join("backup.lock"))
 }
 
 /// Waits for a backup that a node is taking, and then for a second in which none has begun.
 async fn lock(dir: &NetworkDir) -> Outcome<File> {
-    let locked = File::open(dir.root()).and_then(|it| it.lock().map(|()| it));
+    let locked = lock_file(dir).and_then(|file| file.lock().map(|()| file));
     let locked = locked.map_err(|error| Failure::file(dir.root(), &error))?;
     // A backup is named after its second.
     if dir.backup_schedule().exists() {

@@ -23,7 +23,7 @@ pub(crate) struct Turn {
 pub(crate) async fn take_turn(dir: &NetworkDir, output: Output) -> Outcome<Turn> {
     // A command that creates the network holds this lock instead, until there are nodes.
     drop(lock(&dir.root().join(super::unfinished::MARKER), output).await?);
-    // Scheduled backups lock the directory itself.
+    // The directory itself is the lock of `network.json`.
     Ok(Turn { _lock: lock(&dir.root().join("nodes"), output).await? })
 }
 

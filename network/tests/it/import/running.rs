@@ -73,6 +73,54 @@ fn imported_hosts_continue_at_the_next_block() {
     member.run("ca add --organisation Org1");
     let ca = NodeConfig::load(&Path::new(member.dir()).join("nodes/ca-org1/node.toml")).unwrap();
     assert_eq!(ca.cas[0].limits, Limits::of_fabric_ca());
+    daily_work(&hosts[0], member);
+}
+
+/// Adds a peer and a member, finds that member's outage, and removes it. The orderer's organisation has no peer.
+fn daily_work(orderer: &Running, member: &Running) {
+    let [second, clinic] = [Running::unmade(), Running::unmade()];
+    let place =
+        || format!("--host 127.0.0.1 --one-machine --first-port {}", crate::hosts::free_ports());
+    let file = |name: &str| member.path(name).display().to_string();
+    let words = |answer: serde_json::Value| answer["words"].as_str().unwrap().replace(' ', ",");
+    let has_value = |host: &Running| {
+        host.run("chaincode query --as Admin bench get key").to_string().contains("after")
+    };
+
+    let passphrase = words(member.run(&format!("peer export --out {}", file("second.peer"))));
+    second.run(&format!("peer add {} --words {passphrase} {}", file("second.peer"), place()));
+    assert!(has_value(&second));
+
+    let (update, approval) = (file("u.update"), file("u.approval"));
+    clinic.run(&format!("org new Clinic {} --out {}", place(), file("clinic.card")));
+    member.run(&format!("org invite {} --out {update}", file("clinic.card")));
+    member.run(&format!("org approve {update} --out {approval}"));
+    member.run(&format!("org submit {update} {approval} --out {}", file("clinic.network")));
+    clinic.run(&format!(
+        "network join {} --words {}",
+        file("clinic.network"),
+        words(member.run("network show"))
+    ));
+    [orderer, member, &second, &clinic].into_iter().for_each(wait_until_healthy);
+
+    member.run(&format!("org suspend Clinic --out {update}"));
+    let consent = file("u.clinic");
+    member.run(&format!("org approve {update} --out {approval}"));
+    clinic.run(&format!("org approve {update} --out {consent}"));
+    clinic.run("network down");
+    let outage =
+        member.program(crate::support::binary()).args(["network", "status"]).output().unwrap();
+    let outage = String::from_utf8_lossy(&outage.stdout).into_owned();
+    assert!(
+        outage.lines().any(|line| line.contains("Clinic") && line.contains("refused")),
+        "{outage}"
+    );
+    member.run(&format!("org submit {update} {approval} {consent}"));
+    assert!(!member.run("network show").to_string().contains("Clinic"));
+    [orderer, member, &second].into_iter().for_each(wait_until_healthy);
+
+    orderer.run("network down");
+    eventually_blocking(|| member.attempt("network status").is_err());
 }
 
 /// The orderer adopts the chain a few seconds after its start.

@@ -120,4 +120,5 @@ export function sourceName({ me, patient }, { role, organisation }) {
 export const recordAddress = ({ purpose }, id) => `#/record/${id}${purpose === "ETREAT" ? "/emergency" : ""}`;
 
 /** @param {Health} health @param {Source} source */
-const sourceLink = (health, source) => link(recordAddress(health, source.record), sourceName(health, source));
+const sourceLink = (health, source) =>
+  health.isCopy ? sourceName(health, source) : link(recordAddress(health, source.record), sourceName(health, source));

@@ -27,6 +27,7 @@ import { recheckLater, titlesRevision } from "./titles.js";
  * @property {Map<string, Listed>} byId
  * @property {Map<string, Opened>} contents
  * @property {Listed[]} unstructured scans, photos and free text, whose facts are not in the chart
+ * @property {boolean} [isCopy] whether it is a downtime copy, whose records have no pages of their own
  * @property {number} overLimit how many records were not opened because of the limits below
  */
 

@@ -178,6 +178,11 @@ impl Failure {
         matches!(self.kind(), Exit::Unreachable | Exit::Timeout)
     }
 
+    /// Like [`Self::is_of_network`], but also if a peer has refused because it does not reach the orderers.
+    pub fn is_of_outage(&self) -> bool {
+        self.is_of_network() || self.is(carecord_chaincode::codes::STALE)
+    }
+
     /// Whether a record failed to open for a reason of its own or of its vaults, so that other records may still open.
     pub fn is_of_record(&self) -> bool {
         self.code().starts_with(VAULT_CODE) || self.shows(Symptom::OfVault)

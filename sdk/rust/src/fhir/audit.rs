@@ -5,8 +5,8 @@
 use carecord_health::audit::{Act, Entry, Kind, LoggedAction};
 use carecord_health::vocabulary::Decision;
 use serde_json::{Value, json};
-use time::OffsetDateTime;
-use time::format_description::well_known::Rfc3339;
+
+use super::date::instant;
 
 const BALP: &str = "https://profiles.ihe.net/ITI/BALP";
 const TERMINOLOGY: &str = "http://terminology.hl7.org/CodeSystem";
@@ -188,11 +188,6 @@ fn id(entry: &LoggedAction) -> String {
 
 fn coding(system: &str, code: &str) -> Value {
     json!({"system": format!("{TERMINOLOGY}/{system}"), "code": code})
-}
-
-fn instant(unix_s: i64) -> String {
-    let moment = OffsetDateTime::from_unix_timestamp(unix_s).unwrap_or(OffsetDateTime::UNIX_EPOCH);
-    moment.format(&Rfc3339).expect("years of the common era have a form")
 }
 
 #[cfg(test)]

@@ -69,6 +69,12 @@ pub fn date(day: i64) -> String {
     format!("{year:04}-{month:02}-{of_month:02}")
 }
 
+/// Seconds since 1970 as an `instant` in UTC.
+pub fn instant(unix_s: i64) -> String {
+    let moment = OffsetDateTime::from_unix_timestamp(unix_s).unwrap_or(OffsetDateTime::UNIX_EPOCH);
+    moment.format(&Rfc3339).expect("years of the common era have a form")
+}
+
 #[cfg(test)]
 mod tests {
     use carecord_health::calendar;

@@ -176,8 +176,10 @@ impl Person {
         Box::pin(self.whole_list(Target::of(function, &arguments), read)).await
     }
 
-    /// See [`Self::agreed`]. Transient fields are not sent, because any organisation may be asked.
-    pub(super) async fn agreed_call<T>(&self, call: Call<T>) -> Result<T, Error> {
+    /// Evaluates `call`, and fails unless peers of two organisations give the same answer.
+    ///
+    /// Transient fields are not sent, because any organisation may be asked.
+    pub async fn agreed_call<T>(&self, call: Call<T>) -> Result<T, Error> {
         call.decode(&self.agreed(call.function(), call.arguments()).await?)
     }
 

@@ -15,8 +15,10 @@ use carecord_health::ids::Id;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::copy::{CopyKey, LastCopy};
+use super::copy::LastCopy;
+use crate::downtime::census;
 use crate::ehr::Known;
+use crate::local_key::LocalKey;
 
 const SCHEMA: &str = "carecord.sync/v1";
 const HEAD: &str = "sync.json";
@@ -31,7 +33,7 @@ pub(super) struct Journal {
     /// The `since` of the head that this process wrote last, unless the rest of the head has changed since.
     written_since: Option<i64>,
     pub(super) pages: BTreeMap<Id, Page>,
-    key: CopyKey,
+    key: LocalKey,
     _alone: File,
 }
 
@@ -110,7 +112,7 @@ impl Journal {
     pub(super) fn open(
         folder: &Path,
         (source, writer): (&str, &str),
-        key: CopyKey,
+        key: LocalKey,
         is_moved: bool,
     ) -> Outcome<Self> {
         let failed = |error| Failure::file(folder, &error);
@@ -208,16 +210,25 @@ impl Journal {
         write(&self.folder.join(format!("{patient}.json")), page)
     }
 
+    /// Tells a downtime reader when the hospital is treating the patient.
+    pub(super) fn note_visits<'a>(
+        &self,
+        patient: &Id,
+        resources: impl Iterator<Item = &'a serde_json::Value>,
+    ) -> Outcome<()> {
+        census::note_visits(&self.folder, patient, resources)
+    }
+
     /// Empty if there is none that can be read. The records then keep what the source cannot deliver.
     pub(super) fn copy(&self, patient: &Id) -> LastCopy {
         let file = std::fs::read(self.copy_file(patient)).ok();
-        file.and_then(|mut it| self.key.decrypt(patient, &mut it)).unwrap_or_default()
+        file.and_then(|mut it| self.key.decrypt(patient.as_str(), &mut it)).unwrap_or_default()
     }
 
     pub(super) fn keep_copy(&self, patient: &Id, copy: &LastCopy) -> Outcome<()> {
         let file = self.copy_file(patient);
         let failed = || Failure::new(Code::File, "the copy cannot be encrypted").at(file.display());
-        replace_secret(&file, &self.key.encrypt(patient, copy).ok_or_else(failed)?)
+        replace_secret(&file, &self.key.encrypt(patient.as_str(), copy).ok_or_else(failed)?)
     }
 
     /// The patients of whose charts there is a copy.
@@ -264,7 +275,7 @@ mod tests {
     #[test]
     fn the_position_is_written_when_it_lags_or_goes_back_and_not_in_every_round() {
         let folder = tempfile::tempdir().unwrap();
-        let key = CopyKey::new(b"secret");
+        let key = LocalKey::new(b"secret", "test");
         let mut journal = Journal::open(folder.path(), ("source", "writer"), key, false).unwrap();
         for (since, on_disk) in [(1000, 1000), (1003, 1000), (1300, 1300), (1299, 1299)] {
             journal.go_on_from(since).unwrap();

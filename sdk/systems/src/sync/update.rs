@@ -218,6 +218,7 @@ impl Update<'_> {
         if next != *copy {
             self.journal.keep_copy(self.person, &next)?;
         }
+        self.journal.note_visits(self.person, resources.all.values().map(|(_, value)| value))?;
         // Without a copy of what could not be read, a record cannot be written without losing that.
         let is_lost = |name: &String| unread.contains(name) && !resources.all.contains_key(name);
         let frozen = stored

@@ -69,6 +69,13 @@ pub(super) const CHECKS: &[Check] = &[
         work: |_| Box::pin(packages::workflows()),
     },
     Check {
+        name: "systemd",
+        group: "hosts",
+        goal: "Under a real systemd, a Debian root goes from the package to a running member in two commands. It survives killed \
+               processes, reboots, an upgrade and the restore of all hosts",
+        work: |context| Box::pin(packages::systemd(context)),
+    },
+    Check {
         name: "package-archive",
         group: "hosts",
         goal: "The archive, unpacked on a clean Debian, runs `carecord demo`",

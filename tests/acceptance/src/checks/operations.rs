@@ -64,6 +64,26 @@ pub(super) const CHECKS: &[Check] = &[
         work: |context| Box::pin(deployment::with_node(context, "stuck-nodes")),
     },
     Check {
+        name: "consortium-changes",
+        group: "operations",
+        goal: "`consortium apply` adds and removes an orderer, and removes a hospital that does not answer",
+        work: |context| Box::pin(deployment::with_node(context, "consortium-changes")),
+    },
+    Check {
+        name: "ransomware",
+        group: "operations",
+        goal: "A host's disk is copied and wiped, and its credentials delete no backup. After the manual's procedure every record \
+               opens, and the copied keys are refused",
+        work: |context| Box::pin(deployment::with_node(context, "ransomware")),
+    },
+    Check {
+        name: "downtime",
+        group: "operations",
+        goal: "A hospital is cut off and restarted, and later all orderers are down. Its doctor reads an admitted patient's allergy \
+               in the browser, and nobody reads anything else. The reading and a note reach the ledger afterwards",
+        work: |context| Box::pin(deployment::with_node(context, "downtime")),
+    },
+    Check {
         name: "third-orderer",
         group: "operations",
         goal: "A new circle also gets the orderer of a member's second host, and works while any one of its three is down",

@@ -78,8 +78,14 @@ impl Run<'_> {
                 format!("with orderer number {count}; three or five are best")
             }
             Step::Backups(_) => {
-                let Settings { to, every, keep, .. } = Settings::load(self.dir).ok()??;
-                format!("now: to {to:?} every {every}, and keep {keep}")
+                let Settings { to, every, keep, restic_repository_file, .. } =
+                    Settings::load(self.dir).ok()??;
+                let upload = restic_repository_file
+                    .map(|file| format!(", and upload to the repository in {file:?}"));
+                format!(
+                    "now: to {to:?} every {every}, and keep {keep}{}",
+                    upload.unwrap_or_default()
+                )
             }
             Step::Retention(new) => {
                 let old = seen

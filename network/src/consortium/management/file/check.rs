@@ -157,6 +157,11 @@ impl Consortium {
                 "a portal behind a proxy needs `address`",
             )?;
         }
+        if let Some(at) = member.downtime.as_ref().filter(|wanted| *wanted.get_ref()) {
+            self.require(member.is_hospital(), at, "only a hospital has a downtime reader")?;
+            let reason = "clinicians read the downtime copy in the member's portal, so it needs [member.portal]";
+            self.require(member.portal.is_some(), at, reason)?;
+        }
         self.distinct(&member.ehr, |a, b| a.name == b.name, "two EHR sources have this name")?;
         for at in &member.ehr {
             let ehr = at.get_ref();

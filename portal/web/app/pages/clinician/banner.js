@@ -32,12 +32,13 @@ export async function bannerOf(health, mayRead, confirming) {
     { age: ageText(identity.birthDate, deceased, me.now()), sex, isShared: health.records.length > 0 },
     deceased && tag(deceased === true ? t("Deceased") : t("Died {day}", { day: writtenDay(deceased) }), "danger"),
     kin && h("span", {}, t("Next of kin: {names}", { names: kin })),
-    actions(
-      h("strong", {}, `${t("Allergies")}:`),
-      mayRead ? allergyTags(health) : tag(t("Not shared with you"), "warn"),
-    ),
+    allergyRow(health, mayRead),
   );
 }
+
+/** @param {Health} health */
+export const allergyRow = (health, mayRead = true) =>
+  actions(h("strong", {}, `${t("Allergies")}:`), mayRead ? allergyTags(health) : tag(t("Not shared with you"), "warn"));
 
 /**
  * The banner above one record. It links to the allergies, because listing them would open and log the whole chart.

@@ -1,6 +1,7 @@
 // Break-glass access. A patient's QR card leads here: give a reason, confirm, and the summary opens.
 
 import { titleOf } from "../../chart.js";
+import { isCutOff } from "../../cut-off.js";
 import { h } from "../../dom.js";
 import { choice, form, lines } from "../../forms.js";
 import { isSelection } from "../../grant.js";
@@ -27,6 +28,12 @@ const REASONS = [
 
 /** @param {Session} me @param {string} patient */
 export async function page(me, patient, topic = "") {
+  const hasCopies = me.portal.network.downtime;
+  // A patient's card must also work at a hospital that is cut off.
+  if (hasCopies && (await isCutOff())) {
+    location.replace(`#/downtime/${patient}`);
+    return { title: t("Downtime copy"), content: [] };
+  }
   const [grants] = await Promise.all([
     me.person.forPatient(patient, (it) => grantsFrom(it, patient)),
     me.contracts.identity.get(patient),
@@ -96,7 +103,9 @@ function declaration(me, patient, hasConsent) {
       }),
     ),
   );
-  const cards = [card(t("Read the chart without consent"), declare), regular];
+  const duringOutage =
+    me.portal.network.downtime && link(`#/downtime/${patient}`, t("If this does not work, open the downtime copy"));
+  const cards = [card(t("Read the chart without consent"), declare, duringOutage), regular];
   return { title: t("Emergency access"), content: hasConsent ? cards.reverse() : cards };
 }
 

@@ -2,11 +2,12 @@
 
 import { button } from "../../forms.js";
 import { termsOf } from "../../grant.js";
-import { actions, callout, card, faint, row, rows } from "../../parts.js";
+import { actions, callout, card, deferred, faint, row, rows } from "../../parts.js";
 import { inForce, sentenceOf } from "../../permissions.js";
 import { all } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { t } from "../../texts.js";
+import { downtimeCopies } from "./downtime-copies.js";
 
 /** @import { Grant } from "../../model.js" */
 /** @import { Session } from "../../session.js" */
@@ -25,6 +26,7 @@ export async function page(me) {
         rows(permits, (it) => permitRow(me, it), t("No permission is left to revoke here.")),
         faint(t("Permissions for insurers and for people in your care may be missing from this list.")),
       ),
+      deferred(downtimeCopies(me)),
       actions(button(t("Try again"), async () => go(false))),
     ],
   };

@@ -13,6 +13,7 @@ import { all, randomId } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { staffPicker } from "../../staff.js";
 import { day, t } from "../../texts.js";
+import { downtimeCopies } from "./downtime-copies.js";
 
 /** @import { Typed } from "../../forms.js" */
 /** @import { Grant, Verb } from "../../model.js" */
@@ -53,6 +54,7 @@ export async function page(me) {
         lasting.some((it) => it.effect === "permit") &&
           faint(t("Revoking access also stops that person from adding records and sending you messages.")),
       ),
+      deferred(downtimeCopies(me)),
       card(t("Share with a clinician"), granting(me, chart.filter(isDocument), lasting)),
       folded(t("Block a clinician"), shuttingOut(me)),
       folded(t("Let a hospital add records"), writers),

@@ -53,6 +53,23 @@ pub(super) async fn deb(context: &Context) -> Outcome<Finding> {
     Ok(Finding::new(figure, score.is_some()))
 }
 
+pub(super) async fn systemd(context: &Context) -> Outcome<Finding> {
+    if let Some(left_out) = refused().await {
+        return Ok(left_out);
+    }
+    let package = made(context, "deb", "carecord.deb").await?;
+    let root = bare_debian(context).await?;
+    let script = sources().join("tests/acceptance/checks/deployment/systemd.sh");
+    let said = Program::new("unshare")
+        .args(OWN)
+        .args(["--mount-proc"])
+        .args([&script, &root, &package])
+        .env("WORK", context.work.join("members"))
+        .succeed(PATIENCE)
+        .await?;
+    Ok(Finding::new(said.out.lines().last().unwrap_or_default(), said.ok))
+}
+
 pub(super) async fn image(context: &Context) -> Outcome<Finding> {
     if let Some(left_out) = refused().await {
         return Ok(left_out);
