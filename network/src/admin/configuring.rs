@@ -37,6 +37,7 @@ use crate::session::Session;
 use crate::state::{ChannelEntry, NodeEntry, UserEntry};
 
 pub use adopt::adopt;
+pub(crate) use adopt::definitions;
 pub use changes::changes;
 pub use collect::{envelope, sign, signer_of};
 pub use danger::{dangers, refuse_dangers};

@@ -33,15 +33,7 @@ pub async fn adopt(
 ) -> Outcome<Vec<String>> {
     let network = session.gateway(admin, None)?.network(&channel.name);
     let deadline = Instant::now() + patience;
-    let query = QueryChaincodeDefinitionsArgs {}.encode_to_vec();
-    let answer = network
-        .contract(LIFECYCLE)
-        .evaluate(QUERY, [query])
-        .await
-        .map_err(|error| from_sdk(&error))?;
-    let found = QueryChaincodeDefinitionsResult::decode(answer).map_err(|error| {
-        Failure::new(Code::Deploy, format!("the answer to {QUERY} cannot be read: {error}"))
-    })?;
+    let found = definitions(&network).await?;
     let mut names = Vec::new();
     for definition in found.chaincode_definitions {
         let shown = format!("{} {}", definition.name, definition.version);
@@ -106,4 +98,17 @@ async fn once(network: &Network, admin: &UserEntry, args: Vec<u8>) -> Result<(),
         .wait_valid()
         .await
         .map(|_| ())
+}
+
+/// The chaincodes that are defined on a channel, from any peer that answers.
+pub(crate) async fn definitions(network: &Network) -> Outcome<QueryChaincodeDefinitionsResult> {
+    let query = QueryChaincodeDefinitionsArgs {}.encode_to_vec();
+    let answer = network
+        .contract(LIFECYCLE)
+        .evaluate(QUERY, [query])
+        .await
+        .map_err(|error| from_sdk(&error))?;
+    QueryChaincodeDefinitionsResult::decode(answer).map_err(|error| {
+        Failure::new(Code::Deploy, format!("the answer to {QUERY} cannot be read: {error}"))
+    })
 }

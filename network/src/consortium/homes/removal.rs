@@ -10,7 +10,7 @@ use carecord_sdk::health::calls;
 
 use super::Main;
 use super::status::has_residents;
-use crate::admin::configuring::Current;
+use crate::admin::configuring::{self, Current};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::session::Session;
@@ -43,9 +43,13 @@ pub(crate) async fn refuse_lost_records(
 
 /// What must happen before the removal, if anything.
 async fn remedy(main: Main<'_>, leaving: &[MspId], staying: &[MspId]) -> Outcome<Option<String>> {
+    let network = main.session.gateway(main.reader().await?, None)?.network(main.name);
+    let defined = configuring::definitions(&network).await?;
+    if defined.chaincode_definitions.iter().all(|found| found.name != carecord_health::NAME) {
+        return Ok(None);
+    }
     let homes = match main.homes().await {
-        // The channel does not run the health contracts.
-        Err(failure) if !failure.is_of_network() => return Ok(None),
+        Err(failure) if failure.code() == NO_SUCH_FUNCTION => return Ok(None),
         homes => homes?,
     };
     for home in homes.iter().filter(|it| is_endangered(it, leaving, staying)) {

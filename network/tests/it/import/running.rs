@@ -73,6 +73,7 @@ fn imported_hosts_continue_at_the_next_block() {
     member.run("ca add --organisation Org1");
     let ca = NodeConfig::load(&Path::new(member.dir()).join("nodes/ca-org1/node.toml")).unwrap();
     assert_eq!(ca.cas[0].limits, Limits::of_fabric_ca());
+    member.run("network up --detach");
     daily_work(&hosts[0], member);
 }
 
@@ -115,7 +116,8 @@ fn daily_work(orderer: &Running, member: &Running) {
         outage.lines().any(|line| line.contains("Clinic") && line.contains("refused")),
         "{outage}"
     );
-    member.run(&format!("org submit {update} {approval} {consent}"));
+    // A majority of two includes the member that goes, and an update that unseats a signer must be forced.
+    member.run(&format!("org submit {update} {approval} {consent} --force"));
     assert!(!member.run("network show").to_string().contains("Clinic"));
     [orderer, member, &second].into_iter().for_each(wait_until_healthy);
 
