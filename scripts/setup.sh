@@ -31,7 +31,7 @@ case ${1:-} in
   lint) tools=(shellcheck) ;;
   compat) tools=(jq) ;;
   image | dist) tools=(umoci ca-certificates) ;;
-  acceptance) tools=(protobuf-compiler libprotobuf-dev nftables iproute2 ethtool time strace debootstrap umoci ca-certificates lintian openssl softhsm2 opensc curl unzip chromium firefox-esr default-jre-headless restic rclone) ;;
+  acceptance) tools=(protobuf-compiler libprotobuf-dev nftables iproute2 ethtool time strace debootstrap umoci ca-certificates lintian openssl softhsm2 opensc curl unzip chromium firefox-esr default-jre-headless restic rclone systemd-container) ;;
   *) tools=() ;;
 esac
 for package in "${tools[@]}"; do

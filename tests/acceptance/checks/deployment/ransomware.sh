@@ -120,8 +120,7 @@ refusals=0
 for peer in peer peer@HospitalB peer@Insurer; do
   for user in nora doctor-a registrar Admin; do
     on HospitalA chaincode query --node $peer --as $user health identity:Orgs > /dev/null
-    refused "" on stolen chaincode query --node $peer --as $user health identity:Orgs
-    on stolen chaincode query --node $peer --as $user health identity:Orgs 2>&1 | head -n 2 >&2 || true
+    refused "access denied: channel [care]" on stolen chaincode query --node $peer --as $user health identity:Orgs
     ((++refusals))
   done
 done
