@@ -94,13 +94,17 @@ async function story(stage) {
   for (const host of ["HospitalA", "HospitalB"]) await on(host, "emergency", "name", doctor.id, "--as", "registrar");
   await on("HospitalA", "consent", "allow-writing", "HospitalB", "--as", "nora");
   await addAllergy(nora, "Penicillin");
-  await addAllergy(omar, "Latex");
+  const latex = await addAllergy(omar, "Latex");
+  writeFileSync("result.txt", "Potassium 6.1\nHaemolysed sample");
+  const result = await on("HospitalB", "record", "add", "result.txt", "--patient", omar, "--as", "doctor-b");
   const secret = await addAllergy(nora, "Methadone");
 
   // Each record is first in the copy, so that its removal is what the outage shows.
-  const isCopied = async (record) =>
-    (await logOf("HospitalA", "nora", "copyForDowntime")).some((entry) => entry.object === record);
-  await eventually(async () => (await isCopied(secret)) && [omar, quinn].every((id) => existsSync(copyOf(id))));
+  const isCopied = async (host, patient, record) =>
+    (await logOf(host, patient, "copyForDowntime")).some((entry) => entry.object === record);
+  for (const record of [latex, result.record.id]) await eventually(() => isCopied("HospitalB", "omar", record));
+  await eventually(() => isCopied("HospitalA", "nora", secret));
+  await eventually(() => [omar, quinn].every((id) => existsSync(copyOf(id))));
   await on("HospitalA", "record", "hide", secret, "--as", "nora");
   await on("HospitalA", "emergency", "forbid", "--as", "quinn");
   await eventually(() => !existsSync(copyOf(quinn)));
@@ -121,10 +125,13 @@ async function story(stage) {
   await on("HospitalA", "network", "down");
   await on("HospitalA", "network", "up", "--detach");
   const failed = await on("HospitalA", "record", "hide", secret, "--as", "nora").catch((error) => error);
-  assert.match(`${failed.stdout}${failed.stderr}`, /this host is cut off/);
+  const unopened = await on("HospitalA", "record", "open", secret, "--as", "nora").catch((error) => error);
+  for (const { stdout, stderr } of [failed, unopened]) assert.match(`${stdout}${stderr}`, /this host is cut off/);
   const cutOff = await signedIn(stage, doctor, "#/sign-in");
   const proof = await read(cutOff, "Trial Visitor");
   await cutOff.sees("Latex", "HospitalB", /Downtime copy of .* old/);
+  await cutOff.sees("Free-text documents", "Potassium 6.1");
+  await cutOff.misses("Records that this copy cannot show");
   await cutOff.shot("downtime-copy");
   await cutOff.click("Allergies");
   await cutOff.sees("Latex", /Downtime copy of .* old/);

@@ -6,7 +6,7 @@ import { censusOf, keepNote, readCopy } from "../../downtime.js";
 import { field, form, lines } from "../../forms.js";
 import { chartFrom } from "../../health/model.js";
 import { section, topicLinks } from "../../health/sections.js";
-import { callout, card, download, faint, link, row, rows, tag } from "../../parts.js";
+import { callout, card, download, faint, link, onDemand, row, rows, tag } from "../../parts.js";
 import { randomId, utf8 } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { locale, moment, t, writtenDay } from "../../texts.js";
@@ -18,6 +18,7 @@ import { allergyRow } from "./banner.js";
 
 /** A request to the portal has at most 16 KiB. */
 const NOTE_LETTERS_MAX = 3000;
+const FIRST_LETTERS = 80;
 /** After this time the copy is read, and logged, again. */
 const HELD_MS = 10 * 60_000;
 
@@ -104,15 +105,17 @@ async function chart(me, patient, copy, topic) {
     tag(ageOf(copy, me.now()), "warn"),
     allergyRow(health),
   );
-  const unstructured = health.chart.missing.filter((gap) => gap.reason === "notFhir").length;
+  const notFhir = new Set(health.chart.missing.filter((gap) => gap.reason === "notFhir").map((gap) => gap.record));
+  const documents = copy.records.filter(({ input, content }) => notFhir.has(input.id) && content);
+  const notShown = copy.leftOut + notFhir.size - documents.length;
   const notices = [
     callout("warn", t("This is a downtime copy. It lacks everything that was written or changed after its time.")),
     copy.isSelection && callout("warn", t("The patient has limited it to selected records.")),
-    copy.leftOut + unstructured > 0 &&
+    notShown > 0 &&
       callout(
         "warn",
         t("Records that this copy cannot show, such as scans and very large ones: {count}", {
-          count: copy.leftOut + unstructured,
+          count: notShown,
         }),
       ),
   ];
@@ -123,6 +126,7 @@ async function chart(me, patient, copy, topic) {
     content: [
       ...notices,
       copy.notes.length > 0 && card(t("Notes from this outage"), noteRows(copy.notes, false)),
+      documents.length > 0 && card(t("Free-text documents, which the lists below leave out"), documentRows(documents)),
       topicLinks(base, topic),
       ...section({ health }, base, topic),
       card(t("Write a note"), noteForm(me, patient, copy)),
@@ -145,6 +149,28 @@ function ageOf({ confirmed }, now) {
   const [count, unit] = minutes < 120 ? [minutes, "minute"] : [Math.floor(minutes / 60), "hour"];
   const age = new Intl.NumberFormat(locale, { style: "unit", unit, unitDisplay: "long" }).format(count);
   return t("Downtime copy of {moment}, {age} old", { moment: moment(confirmed), age });
+}
+
+/** Titles cannot be read in an emergency, so each is listed by its first words. @param {Copy["records"]} documents */
+function documentRows(documents) {
+  const storedAt = (/** @type {Copy["records"][number]} */ { input }) => Number(input.stored);
+  const items = [];
+  for (const held of [...documents].sort((one, other) => storedAt(other) - storedAt(one))) {
+    const text = held.content ?? "";
+    const beginning = oneLine(text.trimStart().slice(0, FIRST_LETTERS));
+    const summary = [
+      `${moment(storedAt(held))} · `,
+      h("bdi", {}, text.trim().length > FIRST_LETTERS ? `${beginning}…` : beginning),
+    ];
+    items.push(
+      h(
+        "li",
+        {},
+        onDemand(summary, () => h("p", { class: "written", dir: "auto" }, text)),
+      ),
+    );
+  }
+  return h("ul", { class: "rows" }, items);
 }
 
 /** @param {Note[]} notes @param {boolean} namesPatient */
