@@ -263,8 +263,8 @@ impl<'a> Run<'a> {
             Step::Join => Ok(()),
             Step::Await(member) => block_on(self.await_member(main, member)),
             Step::Admit(member) => block_on(self.admit(main, member, seen)),
-            Step::AddOrderer { member, .. } => block_on(self.add_orderer(main, member)),
-            Step::RemoveOrderer(member) => block_on(self.remove_orderer(main, member)),
+            Step::AddOrderer(member) => block_on(self.add_orderer(main, member)),
+            Step::RemoveOrderer { name, .. } => block_on(self.remove_orderer(main, name)),
             Step::RemoveMember(name) => block_on(self.dismiss(main, name)),
             Step::Home { hospital, witnesses, .. } => {
                 block_on(self.home(main, hospital, witnesses, seen))

@@ -106,8 +106,8 @@ pub(super) fn with_later_changes(
             && matches!(
                 step,
                 Admit(_)
-                    | AddOrderer { .. }
-                    | RemoveOrderer(_)
+                    | AddOrderer(_)
+                    | RemoveOrderer { .. }
                     | Home { leaving: Some(_), .. }
                     | Jurisdiction(..)
                     | Retention(_)
@@ -131,7 +131,10 @@ pub(super) fn unconfirmed(own: Own<'_>, steps: &[Step<'_>], confirmed: &[String]
         let cause = format!("the file would {step}");
         let refusal = match step {
             Step::RemoveHost(member, _) => own.file.refuse(&member.hosts, cause),
-            Step::RemoveOrderer(member) => own.file.refuse(&member.orderer, cause),
+            Step::RemoveOrderer { name, .. } => match own.file.member(name) {
+                Some(member) => own.file.refuse(&member.orderer, cause),
+                None => own.file.refuse(&own.file.revision, cause),
+            },
             Step::RemoveMember(_) => own.file.refuse(&own.file.revision, cause),
             _ => own.file.refuse(&own.member.name, cause),
         };

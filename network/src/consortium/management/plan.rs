@@ -17,11 +17,12 @@ pub(super) enum Step<'a> {
     Join,
     Await(&'a Member),
     Admit(&'a Member),
-    AddOrderer {
-        member: &'a Member,
-        is_after_removals: bool,
+    AddOrderer(&'a Member),
+    RemoveOrderer {
+        name: String,
+        /// Whether the member itself is removed afterwards.
+        is_leaving: bool,
     },
-    RemoveOrderer(&'a Member),
     Home {
         hospital: &'a Member,
         witnesses: BTreeSet<String>,
@@ -55,7 +56,6 @@ const MONITORING_MARKER: &str = "monitoring";
 /// The steps that change the network, whoever takes them. Only this member's circles are among them.
 pub(super) fn shared<'a>(own: Own<'a>, seen: &Observed, progress: Progress<'_>) -> Vec<Step<'a>> {
     let (file, mut steps) = (own.file, Vec::new());
-    let is_after_removals = can_spare_leaving_orderers(own, seen);
     for member in &file.members {
         let known = seen.members.get(member.name());
         match known {
@@ -64,8 +64,9 @@ pub(super) fn shared<'a>(own: Own<'a>, seen: &Observed, progress: Progress<'_>) 
             _ => {}
         }
         match (known.map(|known| known.orders), *member.orderer.get_ref()) {
-            (Some(false), true) => steps.push(Step::AddOrderer { member, is_after_removals }),
-            (Some(true), false) => steps.push(Step::RemoveOrderer(member)),
+            (Some(false), true) => steps.push(Step::AddOrderer(member)),
+            (Some(true), false) => steps
+                .push(Step::RemoveOrderer { name: member.name().to_owned(), is_leaving: false }),
             _ => {}
         }
         steps.extend(home(own, seen, member));
@@ -91,17 +92,28 @@ pub(super) fn shared<'a>(own: Own<'a>, seen: &Observed, progress: Progress<'_>) 
     }
     let periods = file.retention.iter().map(|it| it.get_ref());
     steps.extend(periods.filter(|it| !seen.retention.contains(it)).map(Step::Retention));
+    if steps.iter().any(Step::adds_orderer) {
+        for name in spare_leaving_orderers(own, seen) {
+            steps.push(Step::RemoveOrderer { name, is_leaving: true });
+        }
+    }
     let unlisted = seen.members.keys().filter(|it| file.member(it).is_none());
     steps.extend(unlisted.cloned().map(Step::RemoveMember));
     steps.extend(Some(Step::RecordRevision).filter(|it| it.is_unfinished(progress)));
     steps
 }
 
-/// Whether members with an orderer are leaving, and the others have a majority. A leaving one may be down, and no orderer is added then.
-fn can_spare_leaving_orderers(own: Own<'_>, seen: &Observed) -> bool {
-    let ordering = Vec::from_iter(seen.members.iter().filter(|(_, member)| member.orders));
-    let leaving = ordering.iter().filter(|(name, _)| own.file.member(name).is_none()).count();
-    leaving > 0 && 2 * leaving < ordering.len()
+/// The leaving members that order, if the other orderers have a majority. One of them may be down, and Raft then accepts no addition.
+fn spare_leaving_orderers(own: Own<'_>, seen: &Observed) -> Vec<String> {
+    let mut leaving = Vec::new();
+    let mut staying = 0;
+    for (name, _) in seen.members.iter().filter(|(_, member)| member.orders) {
+        match own.file.member(name) {
+            Some(_) => staying += 1,
+            None => leaving.push(name.clone()),
+        }
+    }
+    if leaving.len() < staying { leaving } else { Vec::new() }
 }
 
 fn home<'a>(own: Own<'a>, seen: &Observed, hospital: &'a Member) -> Option<Step<'a>> {
@@ -177,17 +189,20 @@ impl Step<'_> {
         match self {
             Self::Join => 0,
             Self::Await(_) => 1,
-            Self::AddOrderer { is_after_removals: true, .. } => 6,
             // One stage, because Raft may accept an addition only after the removal of a dead orderer.
-            Self::Admit(_) | Self::AddOrderer { .. } | Self::RemoveOrderer(_) => 2,
+            Self::Admit(_) | Self::AddOrderer(_) | Self::RemoveOrderer { .. } => 2,
             Self::Home { .. } | Self::Circle(_) | Self::Jurisdiction(..) | Self::Retention(_) => 3,
             Self::RemoveHost(..) | Self::DesignateReader(_) => 4,
             Self::Downtime | Self::RemoveDowntime => 5,
-            Self::RecordRevision => 7,
+            Self::RecordRevision => 6,
             Self::AddHost(..) | Self::RemoveMember(_) => 5,
             Self::Portal(..) | Self::RemovePortal | Self::Source(_) | Self::RemoveSource(_) => 5,
             Self::Backups(_) | Self::RemoveBackups | Self::Monitoring(_) => 5,
         }
+    }
+
+    fn adds_orderer(&self) -> bool {
+        matches!(self, Self::Admit(member) | Self::AddOrderer(member) if *member.orderer.get_ref())
     }
 
     /// Whether this host has a part in it.
@@ -229,7 +244,8 @@ impl Step<'_> {
         match self {
             Self::RemoveHost(_, host) => Some(host.to_string()),
             Self::RemoveMember(name) | Self::RemoveSource(name) => Some(name.clone()),
-            Self::RemoveOrderer(member) => Some(format!("orderer@{}", member.name())),
+            Self::RemoveOrderer { name, is_leaving: true } => Some(name.clone()),
+            Self::RemoveOrderer { name, .. } => Some(format!("orderer@{name}")),
             Self::Portal(_, lost) => lost.clone(),
             Self::RemovePortal => Some("portal".to_owned()),
             Self::RemoveDowntime => Some("downtime".to_owned()),
@@ -289,11 +305,11 @@ impl fmt::Display for Step<'_> {
             Self::Join => write!(f, "start this host's nodes on the main channel"),
             Self::Await(member) => write!(f, "let {} join", member.name()),
             Self::Admit(it) => write!(f, "add the member {} at {}", it.name(), it.first_host()),
-            Self::AddOrderer { member, .. } => {
+            Self::AddOrderer(member) => {
                 write!(f, "let {} order the main channel", member.name())
             }
-            Self::RemoveOrderer(member) => {
-                write!(f, "take the orderer of {} off the main channel", member.name())
+            Self::RemoveOrderer { name, .. } => {
+                write!(f, "take the orderer of {name} off the main channel")
             }
             Self::Home { hospital, witnesses, leaving } => {
                 let witnesses = Vec::from_iter(witnesses.iter().cloned()).join(" and ");

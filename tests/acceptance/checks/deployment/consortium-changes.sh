@@ -54,4 +54,14 @@ edit 's/\["HospitalB", "Insurer"\]/["Research", "Insurer"]/; s/false # of Resear
 [ -z "$(described HospitalB)" ]
 works
 on HospitalA record open "$record" --out opened.txt --as nora
-echo "a member began and stopped ordering, and a hospital that was down was removed and replaced as witness and orderer, each by one edit"
+
+# Raft accepts the newcomer's orderer only once the dead one is off the channel.
+on Research network down
+MEMBERS=(HospitalA Insurer Clinic)
+FIRST_PORT[Clinic]=7450
+edit 's/"Research"/"Clinic"/; s/:7350/:7450/' --remove Research
+[ -z "$(described Research)" ]
+[[ $(described Clinic) == *"orderer = true"* ]]
+works
+on HospitalA record open "$record" --out opened.txt --as nora
+echo "a member began and stopped ordering, and two that were down were replaced as witness and orderer, by a member and by a newcomer, each by one edit"

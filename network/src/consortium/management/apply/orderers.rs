@@ -37,12 +37,12 @@ impl Run<'_> {
         self.sign(main, &current, update).await
     }
 
-    pub(super) async fn remove_orderer(&self, main: Main<'_>, member: &Member) -> Outcome<()> {
+    pub(super) async fn remove_orderer(&self, main: Main<'_>, member: &str) -> Outcome<()> {
         let file = main.session.file();
         let current = main.current().await?;
         let is_its = |node: &&crate::state::NodeEntry| {
             node.role == "orderer"
-                && node.organisation == member.name()
+                && node.organisation == member
                 && consenters::names(&current.block, node)
         };
         let Some(node) = file.all_nodes().find(is_its) else { return Ok(()) };

@@ -31,9 +31,8 @@ pub(super) async fn check(context: &Context) -> Outcome<Finding> {
     let text = read_text(&sources().join(STEPS))?;
     let (functions, changes) = text.split_once("\n## ").unwrap_or_default();
     let mut scene = Scene { lab: Lab::up(context).await?, functions };
-    let [write, apply, hand_over] = ["Write the file", "Apply it", "Hand over to systemd"]
-        .map(|it| Document::section(PAGE, it));
-    let [write, apply, hand_over] = [write?, apply?, hand_over?].map(|it| it.blocks().concat());
+    let write = Document::section(PAGE, "Write the file")?.blocks().concat();
+    let apply = Document::section(PAGE, "Apply it")?.blocks().concat();
     let (orders, mut states, mut took) = (context.scaled(ORDERS, 1), Vec::new(), Duration::ZERO);
     for run in 0..=orders {
         let begun = Instant::now();
@@ -46,7 +45,7 @@ pub(super) async fn check(context: &Context) -> Outcome<Finding> {
         scene.together(by_host(block)).await.map_err(|it| it.at(title))?;
     }
     let hosts = by_host(&apply).len();
-    let commands = count(&write) + count(&apply) + hosts * count(&hand_over);
+    let commands = count(&write) + count(&apply);
     let equal = states.iter().filter(|it| **it == states[0]).count();
     let figure = format!(
         "{commands} commands for {hosts} hosts; {equal} of {} runs in random order end in the same state, the last with each command killed; {}; {} further steps as expected",
