@@ -71,7 +71,11 @@ pub(super) fn around(
     })?;
     command().map_err(|failure| {
         let session = host
-            .filter(|_| failure.is_of_outage() || failure.code().starts_with(GATEWAY_CODES))
+            .filter(|_| {
+                failure.is_of_outage()
+                    || failure.is_of_record()
+                    || failure.code().starts_with(GATEWAY_CODES)
+            })
             .and_then(|host| host.open());
         let Some(session) = session else { return failure };
         match in_runtime(async { Ok(cause_in_network(&session, &failure).await) }) {

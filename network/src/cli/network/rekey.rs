@@ -30,7 +30,7 @@ impl Rekey {
         match Box::pin(rekey::run(&dir, output)).await? {
             Rekeying::Needs(update) => {
                 let (current, proposal) = *update;
-                output.warning("the copied certificates are still accepted. Have the members approve this update at once, submit it, and run this command again");
+                output.warning(&format!("the copied certificates are still accepted. Have the members of channel {} approve this update at once, submit it, and run this command again", current.channel));
                 proposed(&current, &proposal, &self.out, output)
             }
             Rekeying::Done(exposure) => {
