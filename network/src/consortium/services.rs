@@ -9,12 +9,13 @@ mod status;
 
 use std::net::{SocketAddr, TcpListener};
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use carecord_monitoring::Registry;
 use carecord_monitoring::operations::{Probe, serve, service_routes};
 use serde_json::{Value, json};
 
-use crate::base::{metrics_token, version};
+use crate::base::{metrics_token, supervisor, version};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::host::bringup;
@@ -100,6 +101,8 @@ impl Service {
         registry.tell_build(env!("CARGO_PKG_VERSION"), version::revision(), env!("CARECORD_RUSTC"));
         let routes = service_routes(registry.clone(), token, probe);
         Ok(async move {
+            // Only a hang counts. A service that is unhealthy waits for others, and a restart would not help it.
+            tokio::spawn(supervisor::feed_watchdog(Arc::new(|| Ok(()))));
             match tokio::net::TcpListener::from_std(listener) {
                 Ok(listener) => serve(listener, None, routes).await,
                 Err(error) => tracing::error!(%error, "metrics and health are not served"),

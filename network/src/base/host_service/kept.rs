@@ -1,6 +1,6 @@
 //! One process that the service keeps running.
 //!
-//! It reports as it would to systemd: `READY=1` once, and a node also `WATCHDOG=1` for as long as it is not stuck.
+//! It reports as it would to systemd: `READY=1` once, and `WATCHDOG=1` for as long as it is not stuck.
 
 use std::collections::VecDeque;
 use std::io::{self, BufRead, BufReader, PipeReader, Read, Write};
@@ -200,7 +200,7 @@ impl Run {
         }
     }
 
-    /// A start may take any time, because a peer may have to rebuild its state. Portals and synchronisations send no pings.
+    /// A start may take any time, because a peer may have to rebuild its state. A process that has never sent a ping is left alone.
     fn is_silent(&self, now: Instant) -> bool {
         let is_overdue = |ping| now.saturating_duration_since(ping) > WATCHDOG_TIMEOUT;
         self.is_ready && self.last_ping.is_some_and(is_overdue)

@@ -1,9 +1,11 @@
 //! `network run`: one service for all processes of a host, and the commands that meet it.
 
 use std::fs::File;
+use std::os::unix::net::UnixDatagram;
 use std::process::Child;
 
 use carecord::process::{End, Process};
+use carecord_wait::eventually_blocking;
 
 use super::Hosts;
 
@@ -116,5 +118,25 @@ fn a_variable_for_one_role_reaches_no_other() {
         let named =
             Vec::from_iter(text.split('\0').filter(|variable| variable.contains("SECRET=of")));
         assert_eq!(named, Vec::from_iter((name == "peer").then_some("SECRET=of the peer")));
+    }
+}
+
+#[test]
+fn a_portal_pings_the_watchdog_of_its_supervisor() {
+    let hosts = Hosts::founded(&["A"]);
+    hosts.run("A", "portal add A");
+    hosts.run("A", "portal stop A");
+    let path = hosts.path("notify");
+    let reports = UnixDatagram::bind(&path).unwrap();
+    reports.set_nonblocking(true).unwrap();
+
+    let mut command = hosts.command("A", "portal run A");
+    command.env("NOTIFY_SOCKET", &path).env("WATCHDOG_USEC", "2000000");
+    let _portal = Service(command.spawn().unwrap());
+    let mut report = [0; 64];
+    for _ in 0..2 {
+        eventually_blocking(|| {
+            reports.recv(&mut report).is_ok_and(|length| report[..length] == *b"WATCHDOG=1")
+        });
     }
 }
