@@ -90,9 +90,11 @@ fn commands_stop_and_start_nodes_through_the_service_and_hear_why_one_fails() {
     hosts.until(|| hosts.node("peer").is_some_and(|now| now != killed));
     assert!(hosts.node("ca").is_none());
 
-    std::fs::rename(hosts.path("A/nodes/ca/data"), hosts.path("unmounted")).unwrap();
-    hosts.refuses("A", "network up", &["is missing"]);
-    std::fs::rename(hosts.path("unmounted"), hosts.path("A/nodes/ca/data")).unwrap();
+    let pointer = hosts.path("A/nodes/ca/data/CURRENT");
+    let intact = std::fs::read(&pointer).unwrap();
+    std::fs::write(&pointer, "damaged").unwrap();
+    hosts.refuses("A", "network up", &["CR-CA-002"]);
+    std::fs::write(&pointer, intact).unwrap();
     hosts.until(|| hosts.is_healthy());
 
     let before = NODES.map(|name| hosts.node(name).unwrap());
