@@ -12,6 +12,7 @@ use crate::admin::{configuring, member_status};
 use crate::codes::Code;
 use crate::consortium::founding::{self, Member};
 use crate::error::{Failure, Outcome};
+use crate::host::verdict::maintained_channels;
 use crate::output::{Output, table};
 use crate::session::Session;
 use crate::state::{NetworkFile, UserEntry};
@@ -108,7 +109,7 @@ async fn cause_in_network(session: &Session, failure: &Failure) -> Option<String
 
 /// That of the first channel that lacks any.
 pub(super) async fn lack_of_orderers(session: &Session) -> Option<String> {
-    for channel in &session.file().channels {
+    for channel in maintained_channels(session).await {
         if let Some(lack) = member_status::lack_of_orderers(session, channel).await {
             return Some(lack);
         }

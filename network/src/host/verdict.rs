@@ -27,7 +27,7 @@ use crate::host::{bringup, catch_up};
 use crate::output::table;
 use crate::session::Session;
 use crate::state::{NetworkDir, NetworkFile, NodeEntry};
-pub(crate) use abandoned::{is_abandoned, is_abandoned_at};
+pub(crate) use abandoned::{is_abandoned, is_abandoned_at, maintained_channels};
 use availability::{Availability, Channel};
 
 /// The state of a network directory's records.

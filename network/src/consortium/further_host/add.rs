@@ -13,6 +13,7 @@ use crate::consortium::enrolment;
 use crate::consortium::founding::{self, Charter};
 use crate::error::{Failure, Outcome};
 use crate::host::bringup::host::{self, Place, Plan};
+use crate::host::verdict::maintained_channels;
 use crate::output::Output;
 use crate::session::Session;
 use crate::state::host::newest_kept;
@@ -96,7 +97,7 @@ impl Addition {
 pub(crate) async fn catch_up(dir: &NetworkDir, place: &Place) -> Outcome<()> {
     let (session, address) = (Session::open(dir.root())?, place.peer_address());
     let file = session.file();
-    for channel in &file.channels {
+    for channel in maintained_channels(&session).await {
         if let Some(lack) = member_status::lack_of_orderers(&session, channel).await {
             return Err(Failure::new(Code::Waiting, lack));
         }

@@ -19,6 +19,7 @@ use crate::base::process::Process;
 use crate::base::tls_pairs;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::host::verdict::maintained_channels;
 use crate::session::Session;
 use crate::state::{ChannelEntry, NodeEntry, UserEntry};
 
@@ -52,7 +53,9 @@ pub(super) async fn renew(
     taken::wait(node, "tls", before.tls).await?;
 
     let new = Bytes::copy_from_slice(issued.certificate_pem.as_bytes());
-    for channel in session.file().channels.iter().filter(|c| c.orderers.contains(&node.name)) {
+    for channel in
+        maintained_channels(session).await.into_iter().filter(|c| c.orderers.contains(&node.name))
+    {
         let signers = administrators(session, channel)?;
         let change = Change {
             channel: &channel.name,
@@ -73,7 +76,9 @@ pub(super) async fn renew(
     let (certificate, key) = (member.tls_certificate(), member.tls_key());
     tls_pairs::promote(&certificate, &key)?;
     taken::wait(node, "tls", before.tls).await?;
-    for channel in session.file().channels.iter().filter(|c| c.orderers.contains(&node.name)) {
+    for channel in
+        maintained_channels(session).await.into_iter().filter(|c| c.orderers.contains(&node.name))
+    {
         healthy(session, channel).await?;
     }
     Ok(())
@@ -88,7 +93,9 @@ fn running(nodes: Vec<&NodeEntry>) -> Vec<&NodeEntry> {
 /// exchanged, since the channel could lose its majority in between.
 pub(super) async fn all_vote(session: &Session, node: &NodeEntry) -> Outcome<()> {
     let deadline = Instant::now() + VOTES;
-    for channel in session.file().channels.iter().filter(|c| c.orderers.contains(&node.name)) {
+    for channel in
+        maintained_channels(session).await.into_iter().filter(|c| c.orderers.contains(&node.name))
+    {
         for name in &channel.orderers {
             votes(session, session.file().node(name)?, channel, deadline).await?;
         }

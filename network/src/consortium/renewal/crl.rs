@@ -14,6 +14,7 @@ use crate::base::certificates::period_of_crl;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Failure, Missing, Outcome};
+use crate::host::verdict::maintained_channels;
 use crate::output::Output;
 use crate::session::{Session, takes_connections};
 use crate::state::{ChannelEntry, UserEntry};
@@ -31,7 +32,11 @@ pub(crate) async fn refresh_crls(session: &Session) -> Outcome<()> {
         return outcome;
     }
     for admin in file.organisations.iter().filter_map(|it| file.admin(&it.name).ok()) {
-        for channel in file.channels.iter().filter(|it| is_on(session, it, &admin.organisation)) {
+        for channel in maintained_channels(session)
+            .await
+            .into_iter()
+            .filter(|it| is_on(session, it, &admin.organisation))
+        {
             if is_due(session, channel, admin).await {
                 outcome = outcome.and(Box::pin(refresh(session, channel, admin)).await);
             }
@@ -145,7 +150,7 @@ pub(crate) async fn put_in_force(
     let (organisation, mut done) = (&admin.organisation, Vec::new());
     let (mut first_failure, mut missed) = (None, Vec::new());
     let mut is_running = BTreeMap::new();
-    for channel in &session.file().channels {
+    for channel in maintained_channels(session).await {
         let named = only.is_empty() || only.contains(&channel.name);
         if !named || !is_on(session, channel, organisation) {
             continue;

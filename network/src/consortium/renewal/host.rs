@@ -9,6 +9,7 @@ use crate::base::node_config::NodeConfig;
 use crate::base::tls_pairs;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::host::verdict::maintained_channels;
 use crate::session::Session;
 use crate::state::{NodeEntry, read_text};
 
@@ -70,7 +71,9 @@ async fn lacking(
     node: &NodeEntry,
     certificate: &[u8],
 ) -> Outcome<Option<Current>> {
-    for channel in session.file().channels.iter().filter(|it| it.orderers.contains(&node.name)) {
+    for channel in
+        maintained_channels(session).await.into_iter().filter(|it| it.orderers.contains(&node.name))
+    {
         let current =
             configuring::current(session, channel, session.file().admin(&node.organisation)?)
                 .await?;

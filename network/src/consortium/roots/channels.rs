@@ -13,6 +13,7 @@ use crate::base::certificates::Certificate;
 use crate::codes::Code;
 use crate::consortium::renewal;
 use crate::error::{Failure, Outcome};
+use crate::host::verdict::maintained_channels;
 use crate::session::Session;
 use crate::state::host::address_of;
 use crate::state::{ChannelEntry, NodeEntry, UserEntry};
@@ -31,7 +32,7 @@ impl<'a> Channel<'a> {
     /// Reads every channel that the organisation is a member of, or orders.
     pub(super) async fn all(session: &'a Session, organisation: &str) -> Outcome<Vec<Self>> {
         let (admin, mut all) = (session.file().admin(organisation)?, Vec::new());
-        for entry in &session.file().channels {
+        for entry in maintained_channels(session).await {
             if renewal::is_on(session, entry, organisation) {
                 let current = Box::pin(configuring::current(session, entry, admin)).await?;
                 all.push(Self { session, entry, admin, current });

@@ -11,6 +11,7 @@ use crate::base::process::Process;
 use crate::base::supervisor;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::host::verdict::maintained_channels;
 use crate::output::{Format, Output};
 use crate::session::Session;
 use crate::state::{NetworkFile, NodeEntry};
@@ -29,7 +30,7 @@ pub async fn restart(
         refuse_unless_startable(node)?;
     }
     let serves = |channel: &&_| configuring::nodes_of(session, channel).contains(&node);
-    let channels = Vec::from_iter(session.file().channels.iter().filter(serves));
+    let channels = Vec::from_iter(maintained_channels(session).await.into_iter().filter(serves));
     if node.role == "orderer" && Process::of_file(&node.pid_file).is_some() && !force {
         for channel in &channels {
             member_status::refuse_missing_orderers(session, channel).await?;

@@ -8,6 +8,7 @@ use super::health;
 use crate::admin::participation;
 use crate::base::process::Process;
 use crate::chain::{self, Tip};
+use crate::host::verdict::is_abandoned;
 use crate::session::Session;
 use crate::state::{NetworkFile, NodeEntry};
 
@@ -99,6 +100,7 @@ async fn node_status(session: &Session, file: &NetworkFile, node: &NodeEntry) ->
             Ok(tip) => {
                 status.channels.insert(channel.name.clone(), tip);
             }
+            Err(_) if is_abandoned(file, channel) => {}
             Err(_) if status.problem.as_deref().and_then(health::degraded).is_some() => {}
             Err(failure) => status.problem = Some(failure.cause().to_owned()),
         }

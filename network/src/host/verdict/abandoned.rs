@@ -5,7 +5,24 @@
 use carecord_health::home;
 use carecord_peer::{Channel, Peer};
 
+use crate::admin::member_status::lack_of_orderers;
+use crate::session::Session;
 use crate::state::{ChannelEntry, NetworkFile};
+
+/// The directory's channels, without the abandoned ones that have lost most of their orderers. Nothing can change those, so they must
+/// not hold up a renewal, a revocation or a restart.
+pub(crate) async fn maintained_channels(session: &Session) -> Vec<&ChannelEntry> {
+    let file = session.file();
+    let mut maintained = Vec::new();
+    for channel in &file.channels {
+        if !is_abandoned(file, channel)
+            || Box::pin(lack_of_orderers(session, channel)).await.is_none()
+        {
+            maintained.push(channel);
+        }
+    }
+    maintained
+}
 
 /// According to a network directory.
 pub(crate) fn is_abandoned(file: &NetworkFile, channel: &ChannelEntry) -> bool {

@@ -90,7 +90,7 @@ fn a_damaged_ciphertext_whose_loss_is_acknowledged_leaves_backups_complete() {
 }
 
 #[test]
-fn the_circle_of_a_removed_member_does_not_keep_a_restarted_vault_waiting() {
+fn the_circle_of_a_removed_member_holds_up_no_restart_revocation_or_renewal() {
     let hosts = Hosts::with_cards(&["A", "B"]);
     hosts.card("I", "I", "--kind insurer --orderer");
     hosts.draft(&["A", "B", "I"], "--out n");
@@ -106,6 +106,14 @@ fn the_circle_of_a_removed_member_does_not_keep_a_restarted_vault_waiting() {
 
     // The circle has no leader any more, so the peer cannot learn whether it has the newest block.
     hosts.run("A", "network down");
-    hosts.says("A", "network up --detach --timeout 20");
+    assert!(!hosts.says("A", "network up --detach --timeout 20").contains("orderer@I"));
     hosts.until(|| hosts.says("A", "network status").contains("key shares: 0"));
+    hosts.until(|| hosts.command("A", "network status").output().unwrap().status.success());
+
+    hosts.run("A", "identity register doctor --role practitioner");
+    hosts.run("A", "cert revoke --user doctor");
+    hosts.run("A", "cert renew --node orderer --out u.update");
+    hosts.carry(&["A", "B"], "");
+    hosts.run("A", "cert renew --node orderer");
+    hosts.run("A", "node restart orderer");
 }
