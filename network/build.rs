@@ -1,6 +1,12 @@
 //! Embeds the compiler's version, which nodes tell as a metric, and describes Fabric's messages, so that `carecord configtx`
 //! can show them by name.
 
+// Cargo.toml explains why these are dependencies. Naming them keeps cargo from reporting them as unused.
+use aho_corasick as _;
+use data_encoding as _;
+use rustix as _;
+use serde_core as _;
+
 use std::path::PathBuf;
 
 fn main() {

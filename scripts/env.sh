@@ -28,7 +28,7 @@ forget_other_checkouts() {
   local last=$CARGO_TARGET_DIR/checkout
   [ "$(cat "$last" 2>/dev/null)" != "$CARECORD_CHECKOUT" ] || return 0
   mkdir -p "$CARGO_TARGET_DIR"
-  find "$CARGO_TARGET_DIR" -maxdepth 4 -path '*/.fingerprint/carecord-*' -prune -exec rm -r {} +
+  find "$CARGO_TARGET_DIR" -maxdepth 6 -regex '.*/build/carecord[^/]*/[^/]*/fingerprint' -prune -exec rm -r {} +
   echo "$CARECORD_CHECKOUT" >"$last"
 }
 
@@ -66,14 +66,14 @@ conda_install() {
   return 1
 }
 
-# Puts Node 20 on the path: Debian's own is older, and the npm registry has the one that fits.
+# Puts Node.js 26 on the path: Debian's own is older, and the npm registry has the one that fits.
 node_major() { node -p 'process.versions.node.split(".")[0]' 2>/dev/null || echo 0; }
 with_node() {
   local package
   package=node-linux-$([ "$(uname -m)" = aarch64 ] && echo arm64 || echo x64)
   PATH=$CARECORD_CACHE/node/node_modules/$package/bin:$PATH
-  if [ "$(node_major)" -lt 20 ] && command -v npm >/dev/null; then
-    npm install --silent --no-audit --no-fund --prefix "$CARECORD_CACHE/node" "$package@20" >/dev/null || true
+  if [ "$(node_major)" -lt 26 ] && command -v npm >/dev/null; then
+    npm install --silent --no-audit --no-fund --prefix "$CARECORD_CACHE/node" "$package@26" >/dev/null || true
     hash -r
   fi
 }

@@ -11,9 +11,9 @@ program() { printf '#!/bin/sh\nexec %s "$@"\n' "$*" > day && chmod +x day; }
 cd "$1/typescript"
 "$sources/scripts/javascript.sh" pack "$PWD"
 echo '{"type": "module"}' > package.json
-npm install --silent --prefer-offline --no-audit --no-fund ./carecord-*.tgz typescript@5.9.3 @types/node@20
+npm install --silent --prefer-offline --no-audit --no-fund ./carecord-*.tgz typescript@7.1.2 @types/node@26
 cp "$sources/sdk/javascript/examples/day.ts" .
-node_modules/.bin/tsc --strict --module nodenext --target es2022 day.ts
+node_modules/.bin/tsc --strict --module nodenext --types node day.ts
 program "$(command -v node)" "$PWD/day.js"
 
 cd ../python

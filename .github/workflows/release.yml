@@ -12,7 +12,7 @@ jobs:
   build:
     runs-on: ubuntu-24.04
     # The program needs a C library at least as new as the build machine's, so it is built on the oldest Debian that is supported.
-    container: rust:1.95-bookworm
+    container: rust:1.100-bookworm
     timeout-minutes: 300
     env:
       CARECORD_CACHE: /var/cache/carecord

@@ -25,8 +25,8 @@ jobs:
           COMMIT: ${{ vars.CARECORD_COMMIT }}
         run: |
           sudo apt-get update && sudo apt-get install -y libclang-dev
-          rustup toolchain install 1.95 --profile minimal
-          cargo +1.95 install --locked --git "$REPOSITORY" --rev "$COMMIT" --root ~/.local/carecord carecord
+          rustup toolchain install 1.100 --profile minimal
+          cargo +1.100 install --locked --git "$REPOSITORY" --rev "$COMMIT" --root ~/.local/carecord carecord
       # Saved now, because a job whose tests fail saves nothing at its end.
       - if: steps.cache.outputs.cache-hit != 'true'
         uses: actions/cache/save@v4

@@ -1,6 +1,5 @@
 //! A running orderer: its channels, its two listeners, and the end of it.
 
-use std::convert::Infallible;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -80,10 +79,7 @@ impl Orderer {
     }
 
     /// Hands the leadership of each channel to its preferred organisation, until the future is dropped.
-    pub fn prefer_leaders(
-        &self,
-        is_preferred: IsPreferred,
-    ) -> impl Future<Output = Infallible> + use<> {
+    pub fn prefer_leaders(&self, is_preferred: IsPreferred) -> impl Future<Output = !> + use<> {
         let registry = Arc::clone(&self.registrar.registry);
         async move { preferred_leader::keep(&registry, is_preferred).await }
     }

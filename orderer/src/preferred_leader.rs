@@ -1,7 +1,6 @@
 //! Hands a channel's leadership to the organisation that sends most of its transactions, which saves each a round trip (decision 77).
 
 use std::collections::HashMap;
-use std::convert::Infallible;
 use std::time::Duration;
 
 use carecord_consensus::{NodeId, TransferError};
@@ -17,7 +16,7 @@ const HOLD_OFF: Duration = Duration::from_secs(60 * 60);
 /// Takes a channel's name and an MSP id, and tells whether that organisation's orderer should lead.
 pub type IsPreferred = fn(&str, &str) -> bool;
 
-pub(crate) async fn keep(registry: &Registry, is_preferred: IsPreferred) -> Infallible {
+pub(crate) async fn keep(registry: &Registry, is_preferred: IsPreferred) -> ! {
     // By channel, when a preferred orderer last led or was offered leadership.
     let mut last_turn = HashMap::<String, Instant>::new();
     loop {

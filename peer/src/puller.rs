@@ -172,7 +172,7 @@ async fn follow(
     channel: &Arc<Channel>,
     orderer: &Arc<Orderer>,
     mut is_patient: bool,
-) -> Result<std::convert::Infallible, Left> {
+) -> Result<!, Left> {
     let start = channel.ledger().height();
     let seek = seek(peer, channel, start).map_err(Left::Source)?;
     let mut client = orderer.client();
@@ -192,7 +192,7 @@ async fn follow(
             response = blocks.try_next() => Ok(response),
             () = unreachable(orderer, is_patient) => Err(Left::Unreached),
             left = sources::overtaken(peer, channel, orderer, next) => Err(left),
-            never = doubt_orderers(peer, channel) => match never {},
+            never = doubt_orderers(peer, channel) => never,
         };
         is_patient = false;
         let response = match response {
@@ -232,7 +232,7 @@ async fn follow(
     }
 }
 
-async fn doubt_orderers(peer: &Peer, channel: &Channel) -> std::convert::Infallible {
+async fn doubt_orderers(peer: &Peer, channel: &Channel) -> ! {
     tokio::time::sleep(STALL).await;
     peer.orderers().of_channel(&channel.bundle()).iter().for_each(|it| it.presence.doubt());
     std::future::pending().await

@@ -126,7 +126,7 @@ async fn sibling_height(peer: &Peer, channel: &Channel, sibling: &RemotePeer) ->
 
 async fn reaches_any_peer(peer: &Peer, channel: &Channel) -> bool {
     let others = peer.remote_peers().of_channel(&channel.bundle());
-    let chosen = Vec::from_iter(others.choose_multiple(&mut rand::rng(), PROBED_PEERS));
+    let chosen = Vec::from_iter(others.sample(&mut rand::rng(), PROBED_PEERS));
     let answers = FuturesUnordered::from_iter(chosen.iter().map(|it| height(peer, channel, it)));
     answers.any(|answer| std::future::ready(answer.is_some())).await
 }

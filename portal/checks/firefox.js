@@ -1,7 +1,6 @@
 // portal-firefox
 
-// The Playwright of the other checks sends a WebDriver BiDi command that Firefox ESR does not have.
-import { firefox } from "playwright-for-firefox";
+import { firefox } from "playwright-core";
 import { check, onPath } from "./stage.js";
 import { firstDay } from "./stories/patient.js";
 

@@ -1,6 +1,6 @@
 // Reads a QR code with a third-party decoder.
 
-import Jimp from "jimp";
+import { Jimp } from "jimp";
 import jsQR from "jsqr";
 
 /** Nothing, of a picture in which no code is found. */

@@ -18,7 +18,7 @@ use carecord_chaincode::{
     test_util::{KeyKind, MemoryLedger, TestIdentity, Verdict},
 };
 use carecord_health::appointments::{BatchPart, PART, handed, matching};
-use rand::{Rng, SeedableRng, seq::IndexedRandom};
+use rand::{RngExt, SeedableRng, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
 
 /// How often each call is timed.

@@ -7,6 +7,7 @@ mod extend;
 mod extensions;
 mod requested;
 mod revocation_list;
+mod unsigned;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -14,15 +15,16 @@ use std::time::Duration;
 use rcgen::PublicKeyData;
 use sha2::{Digest, Sha256};
 use x509_cert::attr::{AttributeTypeAndValue, AttributeValue};
-use x509_cert::certificate::{Certificate, TbsCertificate, Version};
-use x509_cert::der::asn1::{BitString, GeneralizedTime, ObjectIdentifier, SetOfVec, UtcTime};
-use x509_cert::der::{Decode, DecodePem, Encode, EncodePem, pem::LineEnding};
+use x509_cert::certificate::{Certificate, Version};
+use x509_cert::der::asn1::{BitString, GeneralizedTime, ObjectIdentifier, UtcTime};
+use x509_cert::der::{Decode, DecodePem};
 use x509_cert::name::{Name, RdnSequence, RelativeDistinguishedName};
 use x509_cert::serial_number::SerialNumber;
 use x509_cert::spki::{AlgorithmIdentifierOwned, SubjectPublicKeyInfoOwned};
 use x509_cert::time::{Time, Validity as X509Validity};
 use zeroize::Zeroizing;
 
+use self::unsigned::{TbsCertificate, encoding_failed};
 use crate::low_s::LowSKey;
 use crate::pseudonym::random;
 use crate::{Error, Validity};
@@ -120,23 +122,23 @@ impl Issuing {
         if key.algorithm() != &rcgen::PKCS_ECDSA_P256_SHA256 {
             return Err(unusable("its key must be ECDSA on P-256".to_owned()));
         }
-        let tbs = &certificate.tbs_certificate;
-        if tbs.subject_public_key_info.subject_public_key.raw_bytes() != key.der_bytes() {
+        let tbs = certificate.tbs_certificate();
+        if tbs.subject_public_key_info().subject_public_key.raw_bytes() != key.der_bytes() {
             return Err(unusable("the key does not belong to the certificate".to_owned()));
         }
         let key_id = extensions::authority(tbs).map_err(|reason| unusable(reason.to_owned()))?;
         let is_place =
-            |rdn: &&RelativeDistinguishedName| rdn.0.iter().all(|part| PLACE.contains(&part.oid));
+            |rdn: &&RelativeDistinguishedName| rdn.iter().all(|part| PLACE.contains(&part.oid));
         Ok(Self {
             certificate_pem: certificate_pem.to_owned(),
             chain_pem: joined(certificate_pem, above_pem),
-            name: tbs.subject.clone(),
-            place: tbs.subject.0.iter().filter(is_place).cloned().collect(),
+            name: tbs.subject().clone(),
+            place: tbs.subject().iter_rdn().filter(is_place).cloned().collect(),
             key_id,
             key,
             validity: Validity {
-                not_before: seconds(tbs.validity.not_before),
-                not_after: seconds(tbs.validity.not_after),
+                not_before: seconds(tbs.validity().not_before),
+                not_after: seconds(tbs.validity().not_after),
             },
         })
     }
@@ -183,38 +185,29 @@ impl Issuing {
         content: &Content,
         requested: Option<&RequestedSubject>,
     ) -> Result<Signed, Error> {
-        let failed = |error: x509_cert::der::Error| Error::Authority {
-            name: "certificate".to_owned(),
-            reason: error.to_string(),
-        };
         let mut serial = random::<SERIAL_BYTES>()?;
         serial[0] = serial[0] & 0x7f | 0x40;
         let validity = content.validity.under(self.validity)?;
         let public_key =
-            SubjectPublicKeyInfoOwned::from_der(&content.public_key).map_err(failed)?;
+            SubjectPublicKeyInfoOwned::from_der(&content.public_key).map_err(encoding_failed)?;
         let subject_key = key_id(&public_key);
         let tbs = TbsCertificate {
             version: Version::V3,
-            serial_number: SerialNumber::new(&serial).map_err(failed)?,
+            serial_number: SerialNumber::new(&serial).map_err(encoding_failed)?,
             signature: algorithm(),
             issuer: self.name.clone(),
-            validity: X509Validity {
-                not_before: time(validity.not_before)?,
-                not_after: time(validity.not_after)?,
-            },
+            validity: X509Validity::new(time(validity.not_before)?, time(validity.not_after)?),
             subject: requested
                 .map_or_else(|| self.subject(content), |it| it.name(content))
-                .map_err(failed)?,
+                .map_err(encoding_failed)?,
             subject_public_key_info: public_key,
             issuer_unique_id: None,
             subject_unique_id: None,
-            extensions: Some(extensions::of(content, &subject_key, &self.key_id).map_err(failed)?),
+            extensions: Some(
+                extensions::of(content, &subject_key, &self.key_id).map_err(encoding_failed)?,
+            ),
         };
-        let signature = self.signature(&tbs.to_der().map_err(failed)?)?;
-        let certificate =
-            Certificate { tbs_certificate: tbs, signature_algorithm: algorithm(), signature };
-        let der = certificate.to_der().map_err(failed)?;
-        let pem = certificate.to_pem(LineEnding::LF).map_err(failed)?;
+        let (der, pem) = self.certify(tbs)?;
         Ok(Signed { serial: hex::encode(serial), der, pem, validity })
     }
 
@@ -229,11 +222,11 @@ impl Issuing {
         if !content.units.is_empty() {
             let units: Result<Vec<_>, _> =
                 content.units.iter().map(|unit| attribute(UNIT, unit)).collect();
-            parts.push(RelativeDistinguishedName(SetOfVec::from_iter(units?)?));
+            parts.push(RelativeDistinguishedName::try_from(units?)?);
         }
         let name = attribute(COMMON_NAME, &content.common_name)?;
-        parts.push(RelativeDistinguishedName(SetOfVec::from_iter([name])?));
-        Ok(RdnSequence(parts))
+        parts.push(RelativeDistinguishedName::try_from(vec![name])?);
+        Ok(Name::hazmat_from_rdn_sequence(RdnSequence::from(parts)))
     }
 }
 

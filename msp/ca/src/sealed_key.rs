@@ -5,7 +5,7 @@ use carecord_msp::keystore::pkcs11;
 use pkcs8::der::pem::PemLabel;
 use pkcs8::pkcs5::pbes2::Parameters;
 use pkcs8::pkcs5::scrypt::Params;
-use pkcs8::{EncryptedPrivateKeyInfo, LineEnding, PrivateKeyInfo, SecretDocument};
+use pkcs8::{EncryptedPrivateKeyInfoRef, LineEnding, PrivateKeyInfoRef, SecretDocument};
 use zeroize::Zeroizing;
 
 use crate::Error;
@@ -15,11 +15,10 @@ use crate::pseudonym::random;
 const SCRYPT_LOG_N: u8 = 14;
 const SCRYPT_R: u32 = 8;
 const SCRYPT_P: u32 = 4;
-const KEY_BYTES: usize = 32;
 
 /// Whether a PEM text is a key that needs a passphrase.
 pub fn is_sealed(key_pem: &str) -> bool {
-    key_pem.contains(EncryptedPrivateKeyInfo::PEM_LABEL)
+    key_pem.contains(EncryptedPrivateKeyInfoRef::PEM_LABEL)
 }
 
 /// Encrypts a PKCS#8 PEM key. A PKCS#11 URI holds no secret, and is returned as it is.
@@ -30,18 +29,18 @@ pub fn seal(key_pem: &str, passphrase: &str) -> Result<String, Error> {
     let failed = |reason: String| Error::Authority { name: "private key".to_owned(), reason };
     let (_, plain) =
         SecretDocument::from_pem(key_pem).map_err(|error| failed(error.to_string()))?;
-    let info: PrivateKeyInfo<'_> =
+    let info: PrivateKeyInfoRef<'_> =
         plain.as_bytes().try_into().map_err(|error| failed(format!("{error}")))?;
     let (salt, iv) = (random::<16>()?, random::<16>()?);
-    let scrypt = Params::new(SCRYPT_LOG_N, SCRYPT_R, SCRYPT_P, KEY_BYTES)
-        .map_err(|error| failed(error.to_string()))?;
-    let parameters = Parameters::scrypt_aes256cbc(scrypt, &salt, &iv)
+    let scrypt =
+        Params::new(SCRYPT_LOG_N, SCRYPT_R, SCRYPT_P).map_err(|error| failed(error.to_string()))?;
+    let parameters = Parameters::generate_scrypt_aes256cbc(scrypt, &salt, iv)
         .map_err(|error| failed(format!("{error:?}")))?;
     let sealed = info
         .encrypt_with_params(parameters, passphrase)
         .map_err(|error| failed(error.to_string()))?;
     let text = sealed
-        .to_pem(EncryptedPrivateKeyInfo::PEM_LABEL, LineEnding::LF)
+        .to_pem(EncryptedPrivateKeyInfoRef::PEM_LABEL, LineEnding::LF)
         .map_err(|error| failed(error.to_string()))?;
     Ok(text.to_string())
 }
@@ -58,12 +57,12 @@ pub fn open(key_pem: &str, passphrase: Option<&str>) -> Result<Zeroizing<String>
     let passphrase = passphrase.ok_or_else(|| failed("it needs a passphrase"))?;
     let (_, document) =
         SecretDocument::from_pem(key_pem).map_err(|_| failed("its PEM cannot be read"))?;
-    let sealed: EncryptedPrivateKeyInfo<'_> =
+    let sealed: EncryptedPrivateKeyInfoRef<'_> =
         document.as_bytes().try_into().map_err(|_| failed("it is not PKCS#8"))?;
     let plain =
         sealed.decrypt(passphrase).map_err(|_| failed("the passphrase does not open it"))?;
     plain
-        .to_pem(PrivateKeyInfo::PEM_LABEL, LineEnding::LF)
+        .to_pem(PrivateKeyInfoRef::PEM_LABEL, LineEnding::LF)
         .map_err(|_| failed("it holds no private key"))
 }
 

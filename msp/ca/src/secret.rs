@@ -1,6 +1,7 @@
 //! Enrolment secrets: made at random, kept as Argon2id hashes.
 
-use argon2::password_hash::{Output, PasswordHash, PasswordHasher, Salt, SaltString};
+use argon2::password_hash::PasswordHasher;
+use argon2::password_hash::phc::{Output, PasswordHash};
 use argon2::{Algorithm, Argon2, Block, Params, Version};
 use serde::{Deserialize, Serialize};
 
@@ -55,8 +56,9 @@ impl Secrets {
     pub fn hash(&self, secret: &str) -> Result<String, Error> {
         let failed =
             |error: argon2::password_hash::Error| Error::Secret { reason: error.to_string() };
-        let salt = SaltString::encode_b64(&random::<SALT_BYTES>()?).map_err(failed)?;
-        Ok(self.argon.hash_password(secret.as_bytes(), &salt).map_err(failed)?.to_string())
+        let salt = random::<SALT_BYTES>()?;
+        let hash = self.argon.hash_password_with_salt(secret.as_bytes(), &salt).map_err(failed)?;
+        Ok(hash.to_string())
     }
 
     /// Whether `secret` is the one whose hash is `kept`; without one, the same work for nothing.
@@ -72,17 +74,15 @@ impl Secrets {
 ///
 /// Its duration must not show whether a name exists. Heap memory would: whether its pages are still mapped depends on what the
 /// lookup has allocated, and mapping them takes milliseconds. So it reserves enough address space to get new pages every time.
-fn recomputed(secret: &str, kept: &PasswordHash<'_>) -> Option<Output> {
+fn recomputed(secret: &str, kept: &PasswordHash) -> Option<Output> {
     let params = Params::try_from(kept).ok()?;
     let mut memory = Vec::with_capacity(params.block_count().max(MAPPED_BLOCKS));
     memory.resize(params.block_count(), Block::new());
-    let mut salt = [0; Salt::MAX_LENGTH];
-    let salt = kept.salt?.decode_b64(&mut salt).ok()?;
+    let salt = kept.salt?;
     let argon = Argon2::new(Algorithm::Argon2id, Version::V0x13, params);
-    let fill = |out: &mut [u8]| {
-        Ok(argon.hash_password_into_with_memory(secret.as_bytes(), salt, out, memory)?)
-    };
-    Output::init_with(kept.hash?.len(), fill).ok()
+    let mut hash = vec![0; kept.hash?.len()];
+    argon.hash_password_into_with_memory(secret.as_bytes(), &salt, &mut hash, memory).ok()?;
+    Output::new(&hash).ok()
 }
 
 impl std::fmt::Debug for Secrets {

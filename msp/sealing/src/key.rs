@@ -26,8 +26,15 @@ pub struct EncryptionKey {
 
 #[derive(Clone)]
 enum Place {
-    Memory(Private),
-    Device { agree: Arc<Agree>, own_secret: Zeroizing<[u8; 32]> },
+    /// `hpke` clamps a private key. Other keys are derived from `bytes`, so those must stay exactly as they were given.
+    Memory {
+        private: Private,
+        bytes: Zeroizing<Vec<u8>>,
+    },
+    Device {
+        agree: Arc<Agree>,
+        own_secret: Zeroizing<[u8; 32]>,
+    },
 }
 
 // === impl EncryptionKey ===
@@ -35,15 +42,17 @@ enum Place {
 impl EncryptionKey {
     /// A fresh key pair from the operating system's randomness.
     pub fn random() -> Self {
-        let (private, public) = Kem::gen_keypair(&mut rand::rng());
-        Self { place: Place::Memory(private), public: public.to_bytes().into() }
+        let (private, public) = Kem::gen_keypair_with_rng(&mut rand::rng());
+        let bytes = Zeroizing::new(private.to_bytes().to_vec());
+        Self { place: Place::Memory { private, bytes }, public: public.to_bytes().into() }
     }
 
     /// The key pair of a stored private key; refuses other lengths than 32 bytes.
-    pub fn from_bytes(private: &[u8]) -> Result<Self, Error> {
-        let private = Private::from_bytes(private).map_err(|_| Error::BadKey)?;
+    pub fn from_bytes(bytes: &[u8]) -> Result<Self, Error> {
+        let private = Private::from_bytes(bytes).map_err(|_| Error::BadKey)?;
         let public = Kem::sk_to_pk(&private).to_bytes().into();
-        Ok(Self { place: Place::Memory(private), public })
+        let bytes = Zeroizing::new(bytes.to_vec());
+        Ok(Self { place: Place::Memory { private, bytes }, public })
     }
 
     /// The key of a device that computes X25519 with another's public key, or fails with nothing.
@@ -61,7 +70,7 @@ impl EncryptionKey {
     /// The private key, to store it under its owner's protection. A device gives none: then it is [`Self::own_secret`].
     pub fn to_bytes(&self) -> Zeroizing<Vec<u8>> {
         Zeroizing::new(match &self.place {
-            Place::Memory(private) => private.to_bytes().to_vec(),
+            Place::Memory { bytes, .. } => bytes.to_vec(),
             Place::Device { own_secret, .. } => own_secret.to_vec(),
         })
     }
@@ -71,7 +80,7 @@ impl EncryptionKey {
         let other: &[u8; 32] = other.try_into().map_err(|_| Error::BadKey)?;
         let agreed = match &self.place {
             Place::Device { agree, .. } => agree(other),
-            Place::Memory(_) => {
+            Place::Memory { .. } => {
                 PrivateKey::from_private_key(&X25519, &self.to_bytes()).ok().and_then(|own| {
                     let other = UnparsedPublicKey::new(&X25519, other);
                     agreement::agree(&own, other, (), |secret| secret.try_into().map_err(drop)).ok()
@@ -89,7 +98,7 @@ impl EncryptionKey {
 
     pub(crate) fn private(&self) -> Option<&Private> {
         match &self.place {
-            Place::Memory(private) => Some(private),
+            Place::Memory { private, .. } => Some(private),
             Place::Device { .. } => None,
         }
     }
@@ -108,4 +117,16 @@ impl std::fmt::Debug for EncryptionKey {
 
 fn nobodys() -> [u8; 32] {
     digest(&SHA256, NOBODYS_KEY).as_ref().try_into().expect("a SHA-256 has 32 bytes")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_stored_key_keeps_the_bits_that_clamping_changes() {
+        for stored in [[0xff; 32], [0x07; 32]] {
+            assert_eq!(*EncryptionKey::from_bytes(&stored).unwrap().to_bytes(), stored);
+        }
+    }
 }

@@ -72,7 +72,7 @@ pub fn seal(
     let public = <Kem as hpke::Kem>::PublicKey::from_bytes(public).map_err(|_| Error::BadKey)?;
     let mode = OpModeS::Base;
     let mut random = seed.stream(seed::SEALING);
-    let sealed = hpke::single_shot_seal::<AesGcm256, HkdfSha256, Kem, _>(
+    let sealed = hpke::single_shot_seal_with_rng::<AesGcm256, HkdfSha256, Kem>(
         &mode,
         &public,
         info,

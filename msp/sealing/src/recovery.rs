@@ -6,7 +6,7 @@
 use hpke::aead::AesGcm256;
 use hpke::kdf::HkdfSha256;
 use hpke::{Deserializable, OpModeR, OpModeS, Serializable};
-use rand::RngCore;
+use rand::Rng;
 use zeroize::Zeroizing;
 
 use crate::key::Kem;
@@ -79,7 +79,7 @@ pub fn seal_part(
     holder: &[u8],
 ) -> Result<Sealed, Error> {
     let own = (sender.private().ok_or(Error::BadKey)?.clone(), public_key(sender.public())?);
-    let (enc, ciphertext) = hpke::single_shot_seal::<AesGcm256, HkdfSha256, Kem, _>(
+    let (enc, ciphertext) = hpke::single_shot_seal_with_rng::<AesGcm256, HkdfSha256, Kem>(
         &OpModeS::Auth(own),
         &public_key(holder)?,
         SEALED_PART,

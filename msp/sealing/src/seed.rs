@@ -1,7 +1,7 @@
 //! Randomness of a seal or a split: fresh, or such as the holders of a secret can make again.
 
 use aws_lc_rs::hmac;
-use rand::{RngCore, SeedableRng};
+use rand::{Rng, SeedableRng};
 use rand_chacha::ChaCha20Rng;
 use zeroize::{Zeroize, ZeroizeOnDrop};
 

@@ -3,7 +3,7 @@
 //! The field is AES's (x⁸ + x⁴ + x³ + x + 1). Multiplication takes the same steps for all values, so neither time nor memory
 //! access tells of the secret. Own code because it is 60 lines and the crates for it are unkept or bring curves along.
 
-use rand::RngCore;
+use rand::Rng;
 use zeroize::Zeroizing;
 
 use crate::Error;

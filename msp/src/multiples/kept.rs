@@ -26,7 +26,7 @@ impl Room {
 
     fn place(&'static self) -> Option<Place> {
         let one_more = |keys| (keys < self.keys_max).then_some(keys + 1);
-        self.keys.fetch_update(Ordering::Relaxed, Ordering::Relaxed, one_more).ok()?;
+        self.keys.try_update(Ordering::Relaxed, Ordering::Relaxed, one_more).ok()?;
         Some(Place(self))
     }
 }

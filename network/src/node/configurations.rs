@@ -2,7 +2,6 @@
 //! from those copies.
 
 use std::collections::BTreeMap;
-use std::convert::Infallible;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
@@ -40,9 +39,9 @@ impl Configurations {
         Self { dir: host_of(config_file), peer, attempted: Sequences::new(), retry_at: None }
     }
 
-    pub(super) async fn follow(&mut self) -> Infallible {
+    pub(super) async fn follow(&mut self) -> ! {
         if self.dir.is_none() {
-            return std::future::pending().await;
+            std::future::pending::<!>().await;
         }
         loop {
             self.update().await;

@@ -69,8 +69,8 @@ pub(super) async fn run(config: &NodeConfig, path: &Path, observed: &Observed) -
     };
     let ended = tokio::select! {
         ended = watch::until_end(config, node, &channels, &observed.certificates) => ended,
-        never = orderer.prefer_leaders(is_home_of) => match never {},
-        never = progress::watch(path, &observed.liveness, positions) => match never {},
+        never = orderer.prefer_leaders(is_home_of) => never,
+        never = progress::watch(path, &observed.liveness, positions) => never,
         error = orderer.failed() => Err(failed(config, &error)),
     };
     orderer.stop().await;

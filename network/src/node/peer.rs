@@ -73,8 +73,8 @@ pub(super) async fn run(
     let ended = tokio::select! {
         ended = watch::until_end(config, node, &channels, &observed.certificates) => ended,
         never = catch_up.peer(&peer, &vault).then(|()| std::future::pending()) => never,
-        never = progress::watch(path, &observed.liveness, async || positions(&peer).await) => match never {},
-        never = configurations.follow() => match never {},
+        never = progress::watch(path, &observed.liveness, async || positions(&peer).await) => never,
+        never = configurations.follow() => never,
         reason = peer.failed() => Err(stopped(&config.name, &std::io::Error::other(reason))),
     };
     configurations.finish().await;

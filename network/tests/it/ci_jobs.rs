@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use carecord::process::Process;
 use rand::rngs::StdRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use rustix::process::{Pid, Signal, kill_process};
 
 use crate::support::{Running, text};

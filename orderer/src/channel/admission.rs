@@ -92,7 +92,7 @@ pub(super) fn readmit(shared: &Arc<Shared>, submissions: Vec<Submission>) {
 /// Who signs and a nonce never used before.
 pub(super) fn signature_header(signer: &dyn Signer) -> SignatureHeader {
     let mut nonce = [0; NONCE_BYTES];
-    rand::RngCore::fill_bytes(&mut rand::rng(), &mut nonce);
+    rand::Rng::fill_bytes(&mut rand::rng(), &mut nonce);
     SignatureHeader { creator: signer.serialized(), nonce: nonce.to_vec().into() }
 }
 

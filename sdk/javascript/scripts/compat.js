@@ -7,23 +7,25 @@
 
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import ts from "typescript";
+import * as ast from "typescript/ast";
+import * as ts from "typescript/sync";
 
-/** @typedef {{ root: string, checker: ts.TypeChecker, entries: Map<string, ts.Symbol[]> }} Package */
+/** @typedef {{ root: string, checker: ts.Checker, entries: Map<string, readonly ts.Symbol[]> }} Package */
 
-/** @type {ts.CompilerOptions} */
+const STANDARD_LIBRARY = /\/lib\.[\w.]+\.d\.ts$/;
+
 const OPTIONS = {
   allowJs: true,
   checkJs: true,
   strict: true,
   noEmit: true,
   types: [],
-  target: ts.ScriptTarget.ES2023,
+  target: ts.ScriptTarget.ESNext,
   module: ts.ModuleKind.NodeNext,
 };
 
-/** The exported symbols of each entry point. @param {string} directory @returns {Package} */
-function load(directory) {
+/** The exported symbols of each entry point. @param {ts.API} compiler @param {string} directory @returns {Package} */
+function load(compiler, directory) {
   const root = resolve(directory);
   /** @type {Record<string, { default: string }>} */
   const exports = JSON.parse(readFileSync(`${root}/package.json`, "utf8")).exports;
@@ -31,8 +33,11 @@ function load(directory) {
     `carecord${name.slice(1)}`,
     resolve(root, entry.default),
   ]);
-  const program = ts.createProgram({ rootNames: files.map(([, file]) => file), options: OPTIONS });
-  const checker = program.getTypeChecker();
+  const program = compiler.createProgram(
+    files.map(([, file]) => file),
+    OPTIONS,
+  );
+  const checker = program.getProject().checker;
   const entries = new Map();
   for (const [name, file] of files) {
     const source = program.getSourceFile(file);
@@ -42,15 +47,20 @@ function load(directory) {
   return { root, checker, entries };
 }
 
-/** Whether the package itself declares a member, and does not keep it private. @param {Package} owner @param {ts.Symbol} member */
-function isOffered({ root }, member) {
-  const isPublic = (/** @type {ts.Declaration} */ it) =>
-    it.getSourceFile().fileName.startsWith(`${root}/src/`) &&
-    !(ts.getCombinedModifierFlags(it) & ts.ModifierFlags.NonPublicAccessibilityModifier);
-  return !/^(#|__[#@])/.test(member.name) && (member.declarations ?? []).some(isPublic);
+/** @param {ast.Node | undefined} declaration */
+function isPrivate(declaration) {
+  const flags = declaration && "modifierFlags" in declaration ? Number(declaration.modifierFlags) : 0;
+  return (flags & ts.ModifierFlags.NonPublicAccessibilityModifier) !== 0;
 }
 
-/** @param {ts.TypeChecker} checker @param {ts.Symbol} exported */
+/** Whether the package itself declares a member, and does not keep it private. @param {Package} owner @param {ts.Symbol} member */
+function isOffered({ root }, member) {
+  const isPublic = (/** @type {ts.NodeHandle} */ declaration) =>
+    declaration.path.startsWith(`${root}/src/`) && !isPrivate(declaration.resolve());
+  return !/^(#|__[#@])/.test(member.name) && member.declarations.some(isPublic);
+}
+
+/** @param {ts.Checker} checker @param {ts.Symbol} exported */
 function typeOfExport(checker, exported) {
   const symbol = exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
   return symbol.flags & ts.SymbolFlags.Value
@@ -58,7 +68,7 @@ function typeOfExport(checker, exported) {
     : checker.getDeclaredTypeOfSymbol(symbol);
 }
 
-/** The type inside promises, arrays and optional values. @param {ts.TypeChecker} checker @param {ts.Type} type @returns {ts.Type} */
+/** The type inside promises, arrays and optional values. @param {ts.Checker} checker @param {ts.Type} type @returns {ts.Type} */
 function unwrapped(checker, type) {
   const present = checker.getNonNullableType(checker.getAwaitedType(type) ?? type);
   const element = checker.isArrayType(present) && present.getNumberIndexType();
@@ -68,11 +78,13 @@ function unwrapped(checker, type) {
 /** @param {ts.Type} type */
 const signaturesOf = (type) => [...type.getCallSignatures(), ...type.getConstructSignatures()];
 
-/** The number of arguments that a caller must pass. @param {ts.TypeChecker} checker @param {ts.Signature} signature */
+/** The number of arguments that a caller must pass. @param {ts.Checker} checker @param {ts.Signature} signature */
 function requiredArguments(checker, signature) {
-  const isRequired = (/** @type {ts.Symbol} */ { valueDeclaration: it }) =>
-    it && ts.isParameter(it) && !it.dotDotDotToken && !checker.isOptionalParameter(it);
-  return signature.parameters.findLastIndex(isRequired) + 1;
+  const isRequired = (/** @type {ts.Symbol} */ parameter) => {
+    const node = parameter.valueDeclaration?.resolve();
+    return node && ast.isParameterDeclaration(node) && !node.dotDotDotToken && !checker.isOptionalParameter(node);
+  };
+  return signature.getParameters().findLastIndex(isRequired) + 1;
 }
 
 class Comparison {
@@ -90,7 +102,7 @@ class Comparison {
     for (const [entry, exports] of released.entries) this.#entry(entry, exports);
   }
 
-  /** @param {string} entry @param {ts.Symbol[]} exports */
+  /** @param {string} entry @param {readonly ts.Symbol[]} exports */
   #entry(entry, exports) {
     const offered = this.current.entries.get(entry);
     if (!offered) return void this.breaks.push(`${entry}: the entry point is missing`);
@@ -109,12 +121,14 @@ class Comparison {
     if (seen.has(now)) return;
     this.#compared.set(old, seen.add(now));
     for (const member of old.getProperties().filter((it) => isOffered(this.released, it))) {
-      const same = [now, ...(now.isUnion() ? now.types : [])].map((it) => it.getProperty(member.name)).find(Boolean);
+      const same = [now, ...(now.isUnionType() ? now.getTypes() : [])]
+        .map((it) => it.getProperty(member.name))
+        .find(Boolean);
       if (same) this.#types(`${path}.${member.name}`, before.getTypeOfSymbol(member), after.getTypeOfSymbol(same));
       else this.breaks.push(`${path}.${member.name} is missing`);
     }
     const [[oldCall], [newCall]] = [signaturesOf(old), signaturesOf(now)];
-    if (!oldCall || oldCall.declaration?.getSourceFile().fileName.includes("/typescript/lib/")) return;
+    if (!oldCall || STANDARD_LIBRARY.test(oldCall.declaration?.path ?? "")) return;
     if (newCall) this.#signatures(path, oldCall, newCall);
     else this.breaks.push(`${path} can no longer be called`);
   }
@@ -126,18 +140,23 @@ class Comparison {
     const isCallback = path.includes("(argument");
     if (!isCallback && requiredArguments(after, now) > requiredArguments(before, old))
       this.breaks.push(`${path} needs more arguments than before`);
-    old.parameters.slice(0, now.parameters.length).forEach((parameter, at) => {
-      const types = [before.getTypeOfSymbol(parameter), after.getTypeOfSymbol(now.parameters[at])];
-      this.#types(`${path}(argument ${at + 1})`, types[0], types[1]);
-    });
-    if (this.#entered.has(old.declaration)) return;
-    this.#entered.add(old.declaration);
+    old
+      .getParameters()
+      .slice(0, now.parameters.length)
+      .forEach((parameter, at) => {
+        const types = [before.getTypeOfSymbol(parameter), after.getTypeOfSymbol(now.getParameters()[at])];
+        this.#types(`${path}(argument ${at + 1})`, types[0], types[1]);
+      });
+    const declaration = `${old.declaration?.path}:${old.declaration?.index}`;
+    if (this.#entered.has(declaration)) return;
+    this.#entered.add(declaration);
     this.#types(`${path}()`, old.getReturnType(), now.getReturnType());
-    this.#entered.delete(old.declaration);
+    this.#entered.delete(declaration);
   }
 }
 
-const [released, current] = process.argv.slice(2).map(load);
+using compiler = new ts.API();
+const [released, current] = process.argv.slice(2).map((directory) => load(compiler, directory));
 if (!released.entries.size) throw new Error(`${released.root} has no entry point to compare`);
 const { breaks } = new Comparison(released, current);
 for (const line of breaks) console.log(line);

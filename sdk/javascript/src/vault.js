@@ -116,7 +116,7 @@ export class Vault {
   async holders(records) {
     /** @type {Map<string, Holder[]>} */
     const all = new Map();
-    for (let done = 0; done < records.length; ) {
+    for (let done = 0; done < records.length;) {
       const asked = records.slice(done, done + RECORDS_PER_REQUEST);
       const answered = (await this.#ask("Chart", { 10: encode({ 1: asked }) })).messages(4);
       if (!answered.length || answered.length > asked.length)
@@ -203,7 +203,7 @@ export class Vault {
       .map((it) => ({ record: it.text(1), sealed: it.bytes(3), wrap: read(it.at(4)), byPatient: it.number(5) === 1 }));
   }
 
-  /** Sends requests that change what the vault stores, and notes their effect. @param {keyof SECONDS} call @param {Parameters<typeof encode>[0][]} requests */
+  /** Sends requests that change what the vault stores, and notes their effect. @param {keyof typeof SECONDS} call @param {Parameters<typeof encode>[0][]} requests */
   async #write(call, requests) {
     const answers = [];
     const tally = new Tally(this.#gateway.tally);
@@ -220,21 +220,21 @@ export class Vault {
     return answers;
   }
 
-  /** @param {keyof SECONDS} call @param {string[]} ids @param {number} atOnce @param {(ids: string[]) => Parameters<typeof encode>[0]} fields */
+  /** @param {keyof typeof SECONDS} call @param {string[]} ids @param {number} atOnce @param {(ids: string[]) => Parameters<typeof encode>[0]} fields */
   async #inParts(call, ids, atOnce, fields) {
     const answers = [];
     for (const some of pieces(ids, atOnce)) answers.push(await this.#ask(call, fields(some)));
     return answers;
   }
 
-  /** @param {keyof SECONDS} call @param {Parameters<typeof encode>[0]} fields */
+  /** @param {keyof typeof SECONDS} call @param {Parameters<typeof encode>[0]} fields */
   async #ask(call, fields) {
     /** @param {Record<string, string>} [headers] */
     const send = async (headers) => this.#send(call, [await this.#signed(call, fields)], headers);
     return (await (this.#after?.atVault(this.org, send) ?? send()))[0] ?? new Message();
   }
 
-  /** @param {keyof SECONDS} call @param {Bytes[]} requests @param {Record<string, string>} [headers] */
+  /** @param {keyof typeof SECONDS} call @param {Bytes[]} requests @param {Record<string, string>} [headers] */
   async #send(call, requests, headers) {
     const { messages } = await this.#gateway.transport.call(
       this.org,
@@ -245,7 +245,7 @@ export class Vault {
     return messages.map((bytes) => new Message(bytes));
   }
 
-  /** @param {keyof SECONDS} call @param {Parameters<typeof encode>[0]} fields */
+  /** @param {keyof typeof SECONDS} call @param {Parameters<typeof encode>[0]} fields */
   #signed(call, fields) {
     const { transport, creator, signed } = this.#gateway;
     const [now, name] = [transport.now(), `${this.org}@${transport.peers[this.org]}`];

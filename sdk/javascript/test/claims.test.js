@@ -4,7 +4,6 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { after, before, test } from "node:test";
-import ts from "typescript";
 import {
   appealClaim,
   askAuthorisation,
@@ -257,7 +256,7 @@ test("the example reports a claim that fails, and pays the next", async (t) => {
   const { claim } = await file("1", one("asked", 100));
   await file("2", one("plain", 1000));
   const source = readFileSync(new URL("../examples/day.ts", import.meta.url), "utf8");
-  const program = ts.transpile(source, { module: "esnext", target: "esnext" });
+  const program = stripTypeScriptTypes(source);
   writeFileSync(`${net.root}/day.mjs`, program.replace("carecord/insurer", import.meta.resolve("carecord/insurer")));
   const args = ["day.mjs", net.dir, "insurer-clerk", net.file("example", JSON.stringify(paper))];
   const worker = spawn(process.execPath, args, { cwd: net.root });

@@ -203,14 +203,14 @@ mod tests {
 
     #[test]
     fn the_bytes_are_those_of_another_implementation_of_the_construction() {
-        use aes_gcm::aead::stream::EncryptorBE32;
+        use aead_stream::EncryptorBE32;
         use aes_gcm::aead::{KeyInit, Payload};
 
         let (key, prefix) = (DataKey([3; 32]), [5; NONCE_PREFIX_BYTES]);
         let (plaintext, data) = (content(2 * SEGMENT_BYTES + 5), HERE.associated_data());
         let payload = |msg| Payload { msg, aad: &data };
         let cipher = aes_gcm::Aes256Gcm::new(key.as_bytes().into());
-        let mut other = EncryptorBE32::from_aead(cipher, prefix.as_slice().into());
+        let mut other = EncryptorBE32::from_aead(cipher, &prefix.into());
         let mut sealer = Sealer::with_prefix(&key, HERE, prefix);
         let (whole, last) = split_last(&plaintext, SEGMENT_BYTES);
         for segment in whole.chunks(SEGMENT_BYTES) {

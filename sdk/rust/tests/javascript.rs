@@ -123,7 +123,7 @@ fn javascript_opens_what_rust_seals_and_back_in_every_format() {
     let cases = Vec::from_iter((0..CASES).map(|number| Case::new(number, &mut flips)));
     let (given, expected): (Vec<_>, Vec<_>) = cases.iter().map(Case::exchange).unzip();
     let Some(answers) = answers(&given) else {
-        return testdata::skipped("the JavaScript SDK's vectors (needs Node 20)");
+        return testdata::skipped("the JavaScript SDK's vectors (needs Node.js 26)");
     };
     assert_eq!(answers.len(), CASES);
     for ((case, expected), answer) in cases.iter().zip(expected).zip(answers) {

@@ -18,7 +18,7 @@ const DIFFERENCES_REPORTED_MAX = 3;
 
 async function served(get, person) {
   const resources = [];
-  for (let next = `Patient/${person.id}/$everything`; next; ) {
+  for (let next = `Patient/${person.id}/$everything`; next;) {
     const { entry = [], link = [] } = await get(next);
     resources.push(...entry.map((it) => it.resource));
     next = link.find((it) => it.relation === "next")?.url;

@@ -13,7 +13,7 @@ use carecord_health::{
     token::Currency,
     vocabulary::{Reason, Unscheduled},
 };
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
 const PLANS: u64 = 10_000;

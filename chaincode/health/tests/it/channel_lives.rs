@@ -8,7 +8,7 @@ use carecord_health::{
     },
     token::Amount,
 };
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
 use crate::conservation::{SEED, asked};

@@ -8,7 +8,7 @@ use carecord_health::{
     channels::{Channel, Mode, State, Status},
     token::Amount,
 };
-use rand::{Rng, SeedableRng, seq::IndexedRandom};
+use rand::{RngExt, SeedableRng, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
 
 use crate::{

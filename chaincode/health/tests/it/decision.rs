@@ -11,7 +11,7 @@ use carecord_health::{
     ids::{Id, MspId},
     vocabulary::{Decision, Effect, Purpose, Role, Verb},
 };
-use rand::{Rng, SeedableRng, seq::IndexedRandom};
+use rand::{RngExt, SeedableRng, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
 
 const REQUESTS: usize = 100_000;

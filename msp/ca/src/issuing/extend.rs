@@ -1,9 +1,8 @@
 //! Extending a certificate's validity, to recover a network whose certificates have expired.
 
-use x509_cert::certificate::Certificate;
-use x509_cert::der::{Decode, Encode, EncodePem, pem::LineEnding};
 use x509_cert::time::Validity;
 
+use super::unsigned::TbsCertificate;
 use super::{Issuing, time};
 use crate::Error;
 
@@ -34,16 +33,11 @@ impl Issuing {
         certificate_pem: &str,
         edit: impl FnOnce(&mut Validity),
     ) -> Result<Option<String>, Error> {
-        let failed = |error: x509_cert::der::Error| Error::Authority {
-            name: "certificate".to_owned(),
-            reason: error.to_string(),
-        };
         let Some(der) = self.own_leaf(certificate_pem) else { return Ok(None) };
-        let mut certificate = Certificate::from_der(&der).map_err(failed)?;
-        edit(&mut certificate.tbs_certificate.validity);
-        certificate.signature =
-            self.signature(&certificate.tbs_certificate.to_der().map_err(failed)?)?;
-        certificate.to_pem(LineEnding::LF).map(Some).map_err(failed)
+        let mut unsigned = TbsCertificate::of(&der)?;
+        edit(&mut unsigned.validity);
+        let (_, pem) = self.certify(unsigned)?;
+        Ok(Some(pem))
     }
 
     /// The DER of an end-entity certificate that has this CA's signature.

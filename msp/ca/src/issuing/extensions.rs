@@ -81,15 +81,18 @@ fn oid_of<T: AssociatedOid>(_: &T) -> ObjectIdentifier {
 
 /// The key identifier of a certificate that may sign certificates and revocation lists.
 pub(super) fn authority(tbs: &TbsCertificate) -> Result<Vec<u8>, &'static str> {
-    let constraints = tbs.get::<BasicConstraints>().map_err(|_| "its extensions cannot be read")?;
+    let constraints =
+        tbs.get_extension::<BasicConstraints>().map_err(|_| "its extensions cannot be read")?;
     if !constraints.is_some_and(|(_, constraints)| constraints.ca) {
         return Err("its certificate is not a CA's");
     }
-    let usage = tbs.get::<KeyUsage>().map_err(|_| "its key usage cannot be read")?;
+    let usage = tbs.get_extension::<KeyUsage>().map_err(|_| "its key usage cannot be read")?;
     if !usage.is_some_and(|(_, usage)| usage.key_cert_sign() && usage.crl_sign()) {
         return Err("its certificate may not sign certificates and revocation lists");
     }
-    let id = tbs.get::<SubjectKeyIdentifier>().map_err(|_| "its key identifier cannot be read")?;
+    let id = tbs
+        .get_extension::<SubjectKeyIdentifier>()
+        .map_err(|_| "its key identifier cannot be read")?;
     let (_, id) = id.ok_or("its certificate has no subject key identifier")?;
     Ok(id.0.as_bytes().to_vec())
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use x509_cert::attr::{AttributeTypeAndValue, AttributeValue};
 use x509_cert::der::Error;
-use x509_cert::der::asn1::{ObjectIdentifier, PrintableStringRef, SetOfVec};
+use x509_cert::der::asn1::{ObjectIdentifier, PrintableStringRef};
 use x509_cert::name::{Name, RdnSequence, RelativeDistinguishedName};
 use x509_parser::x509::X509Name;
 
@@ -40,10 +40,10 @@ impl RequestedSubject {
             let values = fields.iter().filter(|it| it.0 == oid).map(|it| encoded(oid, &it.1));
             let values = values.collect::<Result<Vec<_>, _>>()?;
             if !values.is_empty() {
-                parts.push(RelativeDistinguishedName(SetOfVec::from_iter(values)?));
+                parts.push(RelativeDistinguishedName::try_from(values)?);
             }
         }
-        Ok(RdnSequence(parts))
+        Ok(Name::hazmat_from_rdn_sequence(RdnSequence::from(parts)))
     }
 }
 

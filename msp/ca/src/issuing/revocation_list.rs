@@ -37,7 +37,7 @@ impl Issuing {
         };
         let entries = revoked.iter().filter_map(entry).collect::<Result<Vec<_>, Error>>()?;
         let number = CrlNumber(Uint::new(&edition.number.to_be_bytes()).map_err(failed)?);
-        let tbs = TbsCertList {
+        let tbs: TbsCertList = TbsCertList {
             version: Version::V2,
             signature: algorithm(),
             issuer: self.name.clone(),

@@ -4,7 +4,6 @@
 //! a lost quorum or a wrong clock gives no such evidence, and so restarts nobody.
 
 use std::collections::BTreeMap;
-use std::convert::Infallible;
 use std::path::Path;
 use std::time::Duration;
 
@@ -38,8 +37,8 @@ pub(in crate::node) async fn watch(
     config_file: &Path,
     liveness: &Liveness,
     positions: impl AsyncFn() -> Positions,
-) -> Infallible {
-    let Some(dir) = directory_of(config_file) else { return std::future::pending().await };
+) -> ! {
+    let Some(dir) = directory_of(config_file) else { std::future::pending::<!>().await };
     let mut suspicions = Suspicions::default();
     loop {
         tokio::time::sleep(INTERVAL).await;

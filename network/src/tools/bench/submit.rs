@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use carecord_sdk::{Contract, ProposalBuilder};
-use rand::Rng;
+use rand::RngExt;
 use rand::distr::Alphanumeric;
 
 use super::load::End;

@@ -1,7 +1,7 @@
 //! Patients out of a seed, for demonstrations without foreign data: small FHIR-like bundles.
 
 use rand::rngs::StdRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
 
 use super::bundle::{Patient, split};

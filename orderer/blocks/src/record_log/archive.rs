@@ -7,6 +7,7 @@ use std::fs::File;
 use std::io::{self, Write};
 use std::path::Path;
 
+use digest_io::IoWrapper;
 use sha2::{Digest, Sha256};
 
 use super::copy::segment_bases;
@@ -100,9 +101,9 @@ fn fetch(path: &Path, copy: &Location) -> io::Result<u64> {
     let segment: &dyn StoredFile = &*open_read_only(path)?;
     let (size, read) = (segment.size()?, |part: &mut [u8], at| segment.read_at(part, at));
     replace_file(path, |out| {
-        let mut hash = Sha256::new();
+        let mut hash = IoWrapper(Sha256::new());
         each_part(size, read, |part| hash.write_all(part).and_then(|()| out.write_all(part)))?;
-        match copy.to_string().contains(&hex::encode(hash.finalize())) {
+        match copy.to_string().contains(&hex::encode(hash.0.finalize())) {
             true => Ok(()),
             false => Err(differs(copy)),
         }
@@ -115,9 +116,9 @@ fn differs(copy: &Location) -> io::Error {
 }
 
 fn sha256(size: u64, read: impl Fn(&mut [u8], u64) -> io::Result<()>) -> io::Result<String> {
-    let mut hash = Sha256::new();
+    let mut hash = IoWrapper(Sha256::new());
     each_part(size, read, |part| hash.write_all(part))?;
-    Ok(hex::encode(hash.finalize()))
+    Ok(hex::encode(hash.0.finalize()))
 }
 
 fn failed(path: &Path) -> impl Fn(io::Error) -> Error {

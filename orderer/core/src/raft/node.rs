@@ -17,7 +17,7 @@ use bytes::Bytes;
 use carecord_proto::carecord::orderer::RaftMessage;
 use raft::eraftpb::{self, Entry, EntryType, Message, MessageType};
 use raft::{GetEntriesContext, RawNode, StateRole};
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
 use super::convert;

@@ -2,7 +2,7 @@
 
 use std::time::Instant;
 
-use rand::Rng;
+use rand::RngExt;
 
 use crate::world::{Lie, Setting, Stats, World};
 

@@ -13,7 +13,7 @@ use carecord_proto::carecord::orderer::{RaftEntry, RaftMessage, RaftSnapshot};
 use carecord_proto::common::{Block, MetadataSignature};
 use carecord_proto::etcdraft::BlockMetadata;
 use prost::Message;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
 use crate::disk::Disk;

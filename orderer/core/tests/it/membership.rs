@@ -1,7 +1,7 @@
 //! Consenters come, go and change while the channel runs: rows F23 to F28 of the faults.
 
 use carecord_proto::common::Status;
-use rand::Rng;
+use rand::RngExt;
 
 use crate::world::{Setting, World};
 

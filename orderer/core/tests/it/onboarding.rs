@@ -2,7 +2,7 @@
 //! ordering goes on after the last one.
 
 use carecord_proto::common::Status;
-use rand::Rng;
+use rand::RngExt;
 use rand::seq::IndexedRandom;
 
 use crate::world::{Follower, Joining, Lie, Setting, World};

@@ -1,7 +1,7 @@
 //! A consenter that has lost data votes again under its old id, and nothing that was acknowledged is lost.
 
 use carecord_proto::common::Status;
-use rand::Rng;
+use rand::RngExt;
 
 use crate::disk::Disk;
 use crate::world::{Lie, Setting, World};

@@ -28,7 +28,7 @@ use carecord_proto::block;
 use carecord_proto::carecord::orderer::RaftMessage;
 use carecord_proto::common::{Block, ChannelHeader, Envelope, Header, HeaderType, Payload, Status};
 use prost::Message;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
 use crate::disk::Disk;

@@ -37,7 +37,7 @@ struct MortalFile {
 }
 
 fn step(left: &AtomicU64) -> io::Result<()> {
-    let before = left.fetch_update(Ordering::SeqCst, Ordering::SeqCst, |left| left.checked_sub(1));
+    let before = left.try_update(Ordering::SeqCst, Ordering::SeqCst, |left| left.checked_sub(1));
     before.map(|_| ()).map_err(|_| io::Error::other("the process is dead"))
 }
 

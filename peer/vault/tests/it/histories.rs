@@ -14,7 +14,7 @@ mod machine;
 use std::time::Duration;
 
 use futures::future::join_all;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
 use client::Record;

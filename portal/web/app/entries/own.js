@@ -92,7 +92,7 @@ function readingFields(me) {
 
 /** @param {Typed} typed @param {Context} context @returns {[string, Fhir]} */
 function readingOf(typed, { patient, at: now }) {
-  const name = /** @type {keyof LABELS} */ (typed.text("measure"));
+  const name = /** @type {keyof typeof LABELS} */ (typed.text("measure"));
   const { min, max } = MEASURES[name];
   const values = (name === "pressure" ? ["value", "lower"] : ["value"]).map((it) => typedNumber(typed.text(it)));
   if (!values.every((it) => it >= min && it <= max))

@@ -129,7 +129,7 @@ class Builder {
 /** @param {Block} tag @param {Attributes} given */
 function numbersOf(tag, given) {
   const names = { td: ["colspan", "rowspan"], th: ["colspan", "rowspan"], ol: ["start"], li: ["value"] };
-  const numbers = (names[/** @type {keyof names} */ (tag)] ?? [])
+  const numbers = (names[/** @type {keyof typeof names} */ (tag)] ?? [])
     .map((name) => /** @type {const} */ ([name, Math.min(Number.parseInt(given.get(name) ?? "", 10), SPAN_MAX)]))
     .filter(([name, value]) => value >= (name === "colspan" ? 1 : 0));
   const type = tag === "ol" && /^[1ai]$/i.test(given.get("type") ?? "") ? [["type", given.get("type")]] : [];

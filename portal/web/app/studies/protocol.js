@@ -65,7 +65,7 @@ async function partsOf(me, sheet) {
 
 /** Makes room for the next study. @param {Session} me @param {Sheet} sheet */
 export async function dropProtocol(me, sheet) {
-  for (let at = (await partsOf(me, sheet)).length; at--; ) await updatePrivate(me, nameOf(sheet, at), () => undefined);
+  for (let at = (await partsOf(me, sheet)).length; at--;) await updatePrivate(me, nameOf(sheet, at), () => undefined);
 }
 
 /** @param {Bytes} bytes */

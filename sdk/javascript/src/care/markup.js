@@ -73,7 +73,7 @@ function codeEnd(markup, from, name) {
 /** @param {string} markup */
 export function tokensOf(markup) {
   const tokens = [];
-  for (let at = 0; at < markup.length; ) {
+  for (let at = 0; at < markup.length;) {
     const [token, next] = tokenAt(markup, at);
     tokens.push(token);
     at = next;

@@ -35,7 +35,7 @@ async function withGroups(clerk, given, first) {
   const isNew = (/** @type {Account} */ it) =>
     given.every((old) => it.patient !== old.patient || channelOf(it.there) !== channelOf(old.there));
   // Links are transitive, so an account that is found can name further groups.
-  for (let groups = [...new Set(first)]; ; ) {
+  for (let groups = [...new Set(first)]; ;) {
     const found = (await Promise.all(channels.map((it) => usage(clerk, it, given[0].patient, groups)))).flat();
     const known = [...new Set([...groups, ...found.flatMap((it) => it.groups)])];
     if (known.length === groups.length) return [...given, ...found.filter(isNew)];

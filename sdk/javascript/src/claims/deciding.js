@@ -74,7 +74,7 @@ async function untilConfirmed(clerk, claim) {
 
 const STATE_AFTER = { deny: "denied", pend: "pended", reopen: "reopened", void: "voided" };
 
-/** Repeating a step returns the claim. @param {Clerk} clerk @param {keyof STATE_AFTER} step @param {Claim} claim @param {{ text: string, memberPays?: boolean }} reason */
+/** Repeating a step returns the claim. @param {Clerk} clerk @param {keyof typeof STATE_AFTER} step @param {Claim} claim @param {{ text: string, memberPays?: boolean }} reason */
 export async function changeState(clerk, step, claim, reason) {
   const send = async () =>
     clerk.at(claim.plan).contracts.claims[step](claim.id, await clerk.options(claim, { reason }));
@@ -102,7 +102,7 @@ export async function reviewCover(clerk, plans = [...clerk.plans.keys()]) {
     const { claims } = clerk.at(plan).contracts;
     // The index only saves time, and the next run continues it.
     await attempt(async () => {
-      for (let done = (await claims.planDetails(plan)).migrated; !done; ) ({ done } = await claims.migrate());
+      for (let done = (await claims.planDetails(plan)).migrated; !done;) ({ done } = await claims.migrate());
     });
   }
   const hasFailed = (/** @type {string} */ item) => failed.some((it) => it.item === item);
@@ -123,7 +123,7 @@ async function review(clerk, plan, { patient, providers }) {
   await sendTotals(clerk, { plan, patient });
   const options = await clerk.options({ plan, patient });
   if (providers.length) options.endorsers = clerk.endorsers(providers);
-  for (let done = false; !done; ) ({ done } = await there.contracts.claims.review(patient, options));
+  for (let done = false; !done;) ({ done } = await there.contracts.claims.review(patient, options));
 }
 
 /** @param {Clerk} clerk @param {string[]} [plans] @param {(claim: Claim) => Promise<ClaimExplanation>} [decideOne] */

@@ -7,7 +7,7 @@ import { hmac, sha256 } from "../crypto/hash.js";
 
 const KINDS = { schedule: 1, claim: 2, authorisation: 6, member: 7 };
 
-/** @param {keyof KINDS} kind @param {object | string} value with its fields in the contracts' order, or its text */
+/** @param {keyof typeof KINDS} kind @param {object | string} value with its fields in the contracts' order, or its text */
 export async function commitment(kind, value) {
   const text = typeof value === "string" ? value : JSON.stringify(value);
   return hex(await sha256(["carecord-claims-v1", Uint8Array.of(0, KINDS[kind]), text]));

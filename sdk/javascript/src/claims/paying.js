@@ -102,7 +102,7 @@ class PaymentRun {
   async #remit(id, listed, dryRun = false) {
     const { clerk, reference } = this;
     const contract = clerk.at(listed[0].plan).contracts.claims;
-    for (let conflicts = 0; ; ) {
+    for (let conflicts = 0; ;) {
       const dues = await this.#next(listed);
       const found = await contract.remittanceAdvice(id, privately({})).catch(unlessAbsent);
       if (found || !dues.length) return found?.details;

@@ -28,7 +28,7 @@ export function integer(value) {
 /** The elements inside one, each with its tag and length. @param {Bytes} whole */
 export function children(whole) {
   const found = [];
-  for (let rest = body(whole); rest.length; ) {
+  for (let rest = body(whole); rest.length;) {
     const { end } = extent(rest);
     found.push(rest.subarray(0, end));
     rest = rest.subarray(end);

@@ -24,7 +24,7 @@ const LEVELS = {
 };
 const FILLING = "1110110000010001";
 
-/** Rows of modules, dark ones true; none if the text is too long. @param {string} text @param {keyof LEVELS} level */
+/** Rows of modules, dark ones true; none if the text is too long. @param {string} text @param {keyof typeof LEVELS} level */
 export function qr(text, level) {
   const [[mark], correcting, blocks] = LEVELS[level].map((row) => `${row}`.split(" ").map(Number));
   for (let version = 1; version <= blocks.length; version++) {

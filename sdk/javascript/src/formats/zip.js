@@ -17,7 +17,7 @@ const through = (bytes, change, most) => readAtMost(new Blob([bytes]).stream().p
 /** Throws a `RangeError` if the stream is longer. @param {ReadableStream<Bytes>} stream @param {number} most */
 export async function readAtMost(stream, most) {
   const [reader, parts] = [stream.getReader(), /** @type {Bytes[]} */ ([])];
-  for (let length = 0; length <= most; ) {
+  for (let length = 0; length <= most;) {
     const { done, value } = await reader.read();
     if (done) return joined(parts);
     parts.push(value);

@@ -35,7 +35,7 @@ export async function readableHere(me, patients, purpose) {
 async function readableOfOne(me, patient, purpose) {
   const between = async (/** @type {string} */ start, /** @type {string} */ end) => {
     const records = [];
-    for (let after = `${patient}~${start}`; after && after < `${patient}~${end}`; ) {
+    for (let after = `${patient}~${start}`; after && after < `${patient}~${end}`;) {
       const { items, next } = await me.contracts.records.listForMe(purpose, after, PAGE_ENTRIES);
       records.push(...items.filter((it) => it.owner === patient && it.id <= end));
       after = next;
@@ -48,7 +48,7 @@ async function readableOfOne(me, patient, purpose) {
 /** A patient's permits in force that name the caller. @param {Caller} me on the patient's channel @param {string} patient */
 export async function grantsFrom(me, patient) {
   const grants = [];
-  for (let after = patient; after.startsWith(patient); ) {
+  for (let after = patient; after.startsWith(patient);) {
     const { items, next } = await me.contracts.consent.listForMe(after, PAGE_ENTRIES);
     grants.push(...items.filter((it) => it.patient === patient));
     after = next;

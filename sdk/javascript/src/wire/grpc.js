@@ -59,7 +59,7 @@ export function frames(body) {
 /** Those that have arrived, and the beginning of the next. @param {Bytes} body */
 export function wholeFrames(body) {
   const found = [];
-  for (let rest = body; ; ) {
+  for (let rest = body; ;) {
     const end = HEAD_BYTES + Number(bigint(rest.subarray(1, HEAD_BYTES)));
     if (end > rest.length) return { found, rest };
     found.push({ flags: rest[0], bytes: rest.subarray(HEAD_BYTES, end) });

@@ -45,7 +45,7 @@ impl Keys {
     /// The public signature key, a point of SEC 1 without compression.
     pub fn signature_public(&self) -> Result<Vec<u8>, Error> {
         let point = self.signature_key()?.public_key();
-        Ok(p256::EncodedPoint::from(point).as_bytes().to_vec())
+        Ok(p256::Sec1Point::from(point).as_bytes().to_vec())
     }
 
     /// The first encryption key.

@@ -23,7 +23,7 @@ export class Tab {
   #page;
   #openRequests = 0;
 
-  /** Signs a new clinician up, and gives them one patient, whose chart never changes. @param {keyof PAGES} page */
+  /** Signs a new clinician up, and gives them one patient, whose chart never changes. @param {keyof typeof PAGES} page */
   static async open(page) {
     const stage = new Stage({ ...commands("HospitalA", "."), url: PORTAL }, await browser());
     const doctor = await stage.visitor(undefined, { serviceWorkers: "allow" });

@@ -7,7 +7,7 @@ use carecord_health::{
     appointments::words::{Mode, Specialty},
     ids::Id,
 };
-use rand::{Rng, seq::IndexedRandom};
+use rand::{RngExt, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
 
 use super::{

@@ -4,7 +4,7 @@ use carecord_health::{
     appointments::words::{Language, Mode, Specialty},
     ids::{Id, MspId},
 };
-use rand::{Rng, SeedableRng, seq::IndexedRandom};
+use rand::{RngExt, SeedableRng, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
 
 use super::{Batch, Demand, Pay, Period, Reach, Supply, Weights};
@@ -55,7 +55,7 @@ pub(crate) fn demand(rng: &mut ChaCha8Rng, practitioners: &[Id]) -> Demand {
         waited: rng.random_range(0..100 * 24 * HOUR) >> rng.random_range(0..12),
         bumps: rng.random_range(0..3),
         periods: vec![Period { start, end: start + 6 * 3600 }],
-        languages: languages.choose_multiple(rng, 2).cloned().collect(),
+        languages: languages.sample(rng, 2).cloned().collect(),
         mode: *Mode::ALL.choose(rng).unwrap(),
         minutes: 20,
         pay,

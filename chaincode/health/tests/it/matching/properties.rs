@@ -1,6 +1,6 @@
 //! P1, P3 and P5: what is given fits, order does not matter, and asking more urgently or waiting longer never loses.
 
-use rand::Rng;
+use rand::RngExt;
 
 use super::{
     Batch, Demand, Pay, Solution, Weights, assign,

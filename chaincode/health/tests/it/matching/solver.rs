@@ -1,7 +1,7 @@
 //! P2: the solver against enumeration of every matching, and against a solver that others wrote.
 
 use pathfinding::prelude::{Matrix, kuhn_munkres};
-use rand::Rng;
+use rand::RngExt;
 
 use super::{
     NotProven, Solution, Weights, assign, first,

@@ -40,7 +40,7 @@ fn reference(consent: &Consented, study: &Intended) -> bool {
 
 #[test]
 fn consent_covers_a_study_as_the_table_says() {
-    use rand::{Rng, SeedableRng};
+    use rand::{RngExt, SeedableRng};
     let (mut yes, mut no) = (0, 0);
     for seed in 0..100_000 {
         let mut rng = rand_chacha::ChaCha8Rng::seed_from_u64(seed);

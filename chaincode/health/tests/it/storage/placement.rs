@@ -12,7 +12,7 @@ use carecord_health::{
         words::{Country, Region},
     },
 };
-use rand::{Rng, SeedableRng, seq::IndexedRandom};
+use rand::{RngExt, SeedableRng, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
 
 use crate::town::random_cid;

@@ -1,7 +1,7 @@
 //! What goes wrong: crashes, cut links, lost messages.
 
 use carecord_consensus::NodeId;
-use rand::Rng;
+use rand::RngExt;
 
 use super::{Asker, What, World};
 use crate::disk::Disk;

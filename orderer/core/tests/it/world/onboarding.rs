@@ -7,7 +7,7 @@ use carecord_consensus::{EntryBody, HardState, LogEntry, NodeId, Record, Restore
 use carecord_proto::block;
 use carecord_proto::common::Block;
 use prost::Message;
-use rand::Rng;
+use rand::RngExt;
 
 use super::{Lie, Peer, What, World};
 

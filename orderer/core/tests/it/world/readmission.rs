@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use carecord_consensus::NodeId;
 use carecord_consensus::readmission::{LogEnd, Readmission};
-use rand::Rng;
+use rand::RngExt;
 
 use super::{Lie, What, World};
 use crate::disk::Disk;

@@ -7,7 +7,7 @@ use carecord_consensus::{
 use carecord_proto::block;
 use carecord_proto::common::{Block, MetadataSignature, Status};
 use prost::Message;
-use rand::Rng;
+use rand::RngExt;
 
 use super::{Asker, What, World, params};
 

@@ -4,6 +4,7 @@ use std::fs::File;
 use std::path::Path;
 
 use carecord_health::ids::Commitment;
+use digest_io::IoWrapper;
 use sha2::{Digest, Sha256};
 
 use crate::codes::Code;
@@ -21,9 +22,9 @@ pub(super) fn read(path: &Path) -> Outcome<[u8; 32]> {
 
 /// A file's length and its SHA-256.
 pub(super) fn hash_of(path: &Path) -> Outcome<(u64, [u8; 32])> {
-    let mut hash = Sha256::new();
+    let mut hash = IoWrapper(Sha256::new());
     let length = File::open(path).and_then(|mut it| std::io::copy(&mut it, &mut hash));
-    Ok((length.map_err(|it| Failure::file(path, &it))?, hash.finalize().into()))
+    Ok((length.map_err(|it| Failure::file(path, &it))?, hash.0.finalize().into()))
 }
 
 pub(super) fn commitment(salt: &[u8], document_hash: &[u8]) -> Commitment {

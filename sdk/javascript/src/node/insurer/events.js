@@ -84,7 +84,7 @@ async function* merged(feeds) {
     const note = () => ready.push({ from, next }) && wake();
     next.then(note, note);
   };
-  for (feeds.forEach(ask); ; ) {
+  for (feeds.forEach(ask); ;) {
     while (!ready.length)
       await new Promise((done) => {
         wake = () => done(undefined);

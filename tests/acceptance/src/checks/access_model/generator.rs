@@ -1,6 +1,6 @@
 //! Chooses the next operation of a history at random.
 
-use rand::Rng;
+use rand::RngExt;
 use rand::rngs::StdRng;
 use rand::seq::{IndexedRandom, IteratorRandom};
 
@@ -155,8 +155,7 @@ fn unhide(model: &Model, rng: &mut StdRng) -> Option<Operation> {
 
 /// Takes the older of two records, so that those from before a key recovery leave the chart in time.
 fn erase(model: &Model, rng: &mut StdRng) -> Option<Operation> {
-    let record =
-        records(model).map(|(number, _)| number).choose_multiple(rng, 2).into_iter().min()?;
+    let record = records(model).map(|(number, _)| number).sample(rng, 2).into_iter().min()?;
     (records(model).count() > 2).then(|| Operation::Erase { by: patient(model, rng), record })
 }
 

@@ -4,7 +4,7 @@ use std::fmt;
 
 use carecord::error::{Failure, Outcome};
 use rand::rngs::StdRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use serde::Serialize;
 use serde_json::Value;
 

@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use carecord::error::Outcome;
 use futures::future::try_join_all;
-use rand::Rng;
+use rand::RngExt;
 use rand::seq::IteratorRandom;
 
 use super::cast::{Channel, Who};
@@ -58,7 +58,7 @@ impl History {
     ) -> Result<(), Stop> {
         let known = self.model.records.len();
         let changed = changed(&self.model, other).filter(|(record, _)| *record < known);
-        let mut readings = changed.choose_multiple(&mut self.rng, CHANGED_READINGS_MAX);
+        let mut readings = changed.sample(&mut self.rng, CHANGED_READINGS_MAX);
         if readings.len() < CHANGED_READINGS_MAX {
             let related = self.model.readings().filter(|it| is_about(&self.model, operation, *it));
             readings.extend(related.filter(|it| !readings.contains(it)).choose(&mut self.rng));
@@ -103,8 +103,7 @@ impl History {
                 && both.contains(&Expected::Refusal)
                 && !both.contains(&Expected::Anything)
         };
-        let readings =
-            changed(&after, &self.model).filter(is_decided).choose_multiple(&mut self.rng, 2);
+        let readings = changed(&after, &self.model).filter(is_decided).sample(&mut self.rng, 2);
         let requests = Requests { model: &after, names: &names, ..self.requests(clients) };
         let requests = readings.iter().map(|it| requests.open(*it)).collect::<Outcome<_>>()?;
         let mut is_in_force = false;
@@ -163,8 +162,7 @@ impl History {
         });
         let is_promised =
             |&(who, it): &(Who, Channel)| model.is_intact(it) || !model.may_write(who, it);
-        let mut writes =
-            changed.filter(is_promised).choose_multiple(&mut self.rng, CHANGED_WRITES_MAX);
+        let mut writes = changed.filter(is_promised).sample(&mut self.rng, CHANGED_WRITES_MAX);
         if self.rng.random_bool(SAMPLED_WRITE_SHARE) {
             writes
                 .extend(all().filter(|&(who, it)| !model.may_write(who, it)).choose(&mut self.rng));

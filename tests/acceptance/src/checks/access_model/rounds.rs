@@ -11,7 +11,7 @@ use carecord::output::Output;
 use futures::future::{join_all, try_join_all};
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 
 use super::super::role_matrix::Clock;
 use super::cast::Org;

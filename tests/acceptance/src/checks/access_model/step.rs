@@ -4,7 +4,7 @@ use std::time::Instant;
 
 use carecord::error::Outcome;
 use futures::future::try_join_all;
-use rand::Rng;
+use rand::RngExt;
 use rand::seq::IndexedRandom;
 use serde_json::Value;
 

@@ -13,7 +13,7 @@ use carecord_sdk::Error;
 use carecord_sdk::health::{Person, random_id};
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use serde_json::json;
 
 use super::short;

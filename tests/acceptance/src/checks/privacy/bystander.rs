@@ -8,7 +8,7 @@ use carecord::error::{Failure, Outcome};
 use carecord::state::replace_file;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
 
 use super::judge::Seen;
@@ -77,7 +77,7 @@ async fn score(context: &Context, in_circles: bool) -> Outcome<Score> {
     let seen = Seen::by(town.trial.session(), &BYSTANDERS).await?;
     let insurers =
         patients.iter().filter(|it| seen.insurer_of(&it.id, INSURERS) == it.insurer).count();
-    let pairs = std::iter::repeat_with(|| Vec::from_iter(patients.choose_multiple(&mut lot, 2)));
+    let pairs = std::iter::repeat_with(|| Vec::from_iter(patients.sample(&mut lot, 2)));
     let pairs = pairs.filter(|pair| pair[0].claims != pair[1].claims).take(COMPARISONS);
     let volumes = pairs
         .filter(|it| seen.has_more(&it[0].id, &it[1].id) == (it[0].claims > it[1].claims))

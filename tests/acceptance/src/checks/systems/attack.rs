@@ -11,7 +11,7 @@ use carecord_sdk::questions::{Facts, Seat, Tally, Terms};
 use carecord_sdk::wrap::EncryptionKey;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 
 use super::cohort::{Plain, Row, Test};
 use super::questions::{FIRST, query};

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 use carecord_sdk::questions::Wording;
-use rand::Rng;
+use rand::RngExt;
 use rand::seq::IndexedRandom;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -89,7 +89,7 @@ impl Row {
 
 impl Test {
     /// One that is about somebody of the cohort, or about their opposite.
-    pub(super) fn about(row: &Row, chance: &mut impl Rng) -> Self {
+    pub(super) fn about(row: &Row, chance: &mut impl RngExt) -> Self {
         let place = chance.random_range(0..UNITS.len());
         let code = [&row.conditions[..], &row.immunizations[..]]
             .concat()

@@ -5,7 +5,7 @@ use carecord_health::consent::decision::{Facts, Reader};
 use carecord_health::consent::{Grant, Grantee, Scope};
 use carecord_health::ids::{Id, MspId};
 use carecord_health::vocabulary::{Effect, Purpose, Role, Verb};
-use rand::Rng;
+use rand::RngExt;
 use rand::seq::IndexedRandom;
 use rand_chacha::ChaCha8Rng;
 

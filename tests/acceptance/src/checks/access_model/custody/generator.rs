@@ -1,6 +1,6 @@
 //! Chooses the next operation of a history at random.
 
-use rand::Rng;
+use rand::RngExt;
 use rand::rngs::StdRng;
 use rand::seq::{IndexedRandom, IteratorRandom};
 

@@ -1,6 +1,6 @@
 //! Draws one member's events of one round.
 
-use rand::Rng;
+use rand::RngExt;
 use rand::rngs::StdRng;
 use rand::seq::{IndexedRandom, IteratorRandom};
 

@@ -4,7 +4,7 @@
 
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
 
 use super::Documents;
@@ -58,8 +58,7 @@ impl Generator {
         self.indexes.clear();
         let definition = |number| {
             let length = self.pick(&[1, 1, 2, 2, 3]);
-            let fields: Vec<_> =
-                COMMON.choose_multiple(&mut self.random, length).copied().collect();
+            let fields: Vec<_> = COMMON.sample(&mut self.random, length).copied().collect();
             let mut index = json!({"fields": self.directed(&fields)});
             if self.chance(15) {
                 index["partial_filter_selector"] = json!({"age": self.ordering("age")});

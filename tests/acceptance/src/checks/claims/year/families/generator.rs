@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use rand::rngs::StdRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 
 use super::model::{
     Category, Claim, FAMILIES, Limit, Line, Outside, Plan, Price, Round, Scenario, Section,
