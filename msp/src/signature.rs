@@ -260,7 +260,7 @@ mod tests {
             let half = negated_half(order);
             let low = Ecdsa { r: vec![1], s: half.clone() };
             assert!(low.is_low_s(curve), "{curve:?}: half the order");
-            let mut above = half.clone();
+            let mut above = half;
             *above.last_mut().unwrap() += 1;
             let high = Ecdsa { r: vec![1], s: above };
             assert!(!high.is_low_s(curve), "{curve:?}: one more");

@@ -119,7 +119,8 @@ impl Table {
     /// The multiples whose sum is `number` times the point, each with whether it is taken off.
     fn multiples(&self, number: Words) -> impl Iterator<Item = (&Multiple, bool)> {
         let mut carry = false;
-        self.0.chunks_exact(DIGIT_MAX).enumerate().filter_map(move |(place, row)| {
+        let (rows, _) = self.0.as_chunks::<DIGIT_MAX>();
+        rows.iter().enumerate().filter_map(move |(place, row)| {
             let digit = digit(&number, place) + usize::from(carry);
             carry = digit > DIGIT_MAX;
             Some((&row[digit.min(2 * DIGIT_MAX - digit).checked_sub(1)?], carry))

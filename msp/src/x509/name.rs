@@ -145,9 +145,10 @@ fn basic_plane(bytes: &[u8]) -> Option<String> {
         return None;
     }
     let bytes = bytes.strip_suffix(&[0, 0]).unwrap_or(bytes);
-    bytes
-        .chunks_exact(2)
-        .map(|pair| u16::from_be_bytes([pair[0], pair[1]]))
+    let (pairs, _) = bytes.as_chunks();
+    pairs
+        .iter()
+        .map(|pair| u16::from_be_bytes(*pair))
         .map(|unit| {
             let reserved = unit >= 0xfffe || (0xfdd0..=0xfdef).contains(&unit);
             char::from_u32(u32::from(unit)).filter(|_| !reserved)

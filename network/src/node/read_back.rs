@@ -74,9 +74,9 @@ impl Logs {
         }
         let (config, mut databases_due) = (config.clone(), Instant::now());
         spawn("read-back", move || {
-            for step in 1.. {
+            for step in (1..=STEPS_PER_RETRY).cycle() {
                 std::thread::sleep(PAUSE);
-                logs.step(step % STEPS_PER_RETRY == 0);
+                logs.step(step == STEPS_PER_RETRY);
                 let begun = Instant::now();
                 if begun >= databases_due {
                     logs.check_databases(&config);

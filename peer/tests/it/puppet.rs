@@ -101,7 +101,7 @@ impl Talk {
     /// Asks for each pair of kind and payload in turn; the answer is what the peer answered last.
     async fn ask(&mut self, call: &ChaincodeMessage, pairs: &[Bytes]) {
         let mut response = Response { status: 200, ..Response::default() };
-        for pair in pairs.chunks_exact(2) {
+        for pair in pairs.as_chunks::<2>().0 {
             let kind = Type::from_str_name(std::str::from_utf8(&pair[0]).unwrap()).unwrap();
             self.say(kind, pair[1].clone(), call).await;
             let answer = self.hear().await.expect("an answer");

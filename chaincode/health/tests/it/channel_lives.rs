@@ -52,7 +52,7 @@ fn random_state(rng: &mut ChaCha8Rng, channel: &Channel) -> State {
 fn step(rng: &mut ChaCha8Rng, channel: &mut Channel, clock: Clock) -> Option<Payout> {
     let by = if rng.random() { Side::Payer } else { Side::Payee };
     let state = random_state(rng, channel);
-    let some = Some(&state).filter(|_| rng.random_range(0..5) > 0);
+    let some = (rng.random_range(0..5) > 0).then_some(&state);
     match rng.random_range(0..12) {
         0 | 10 => channel.accept(clock.now).ok().and(None),
         1 => channel.cancel().ok(),

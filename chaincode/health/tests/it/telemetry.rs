@@ -202,7 +202,7 @@ fn a_trace_is_anchored_batch_by_batch_and_one_flipped_sample_proves_nothing() {
             let (at, value) = samples[index];
             // The same sample with another value, another time, another salt, at another place, in another batch.
             let flipped = Hash::of(&statement::sample(&random_bytes(), at, value ^ 1));
-            let mut bads = vec![good.clone(), good.clone(), good.clone()];
+            let mut bads = vec![good; 3];
             bads[0]["leaf"] = json!(flipped);
             bads[1]["index"] = json!((index + 1) % samples.len());
             bads[2]["seq"] = json!(one.batch.seq % made.len() as u64 + 1);

@@ -92,7 +92,7 @@ fn stance(entry: &Entry<'_>) -> String {
         .filter(|it| !it.is_empty())
         .map(|it| format!("criticality {it}"));
     let dose = entry.dose.iter().filter(|_| entry.status.may_apply()).cloned();
-    let reason = Some(entry.detail("status reason")).filter(|_| !entry.status.may_apply());
+    let reason = (!entry.status.may_apply()).then(|| entry.detail("status reason"));
     joined([status].into_iter().chain(risk).chain(dose).chain(reason), ", ")
 }
 

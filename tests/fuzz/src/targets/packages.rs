@@ -92,7 +92,7 @@ fn tar(files: &[(&str, &[u8])]) -> Vec<u8> {
 /// The archive with a good checksum in all that looks like a header.
 fn summed(archive: &[u8]) -> Vec<u8> {
     let mut archive = archive.to_vec();
-    for block in archive.chunks_exact_mut(TAR_BLOCK) {
+    for block in archive.as_chunks_mut::<TAR_BLOCK>().0 {
         let mut header = tar::Header::from_byte_slice(block).clone();
         if header.as_gnu().is_some() || header.as_ustar().is_some() {
             header.set_cksum();

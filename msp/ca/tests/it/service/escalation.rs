@@ -42,7 +42,7 @@ fn k11_no_affiliation_and_no_type_in_other_letters_makes_an_administrator_or_a_n
         [("CLIENT", 400), ("Admin", 400), ("admin", 403), ("peer", 403), ("USER", 403)]
     {
         let body = json!({"id": "x", "type": kind, "affiliation": "ward"});
-        assert_eq!(by(&ward, "POST", "register", body.clone()).0, status, "{kind}");
+        assert_eq!(by(&ward, "POST", "register", body).0, status, "{kind}");
         // A change of type goes the same way as a registration.
         let body = json!({"type": kind});
         assert_ne!(by(&ward, "PUT", "identities/wardreg", body).0, 200, "{kind}");

@@ -18,8 +18,8 @@ pub(super) fn decode(bytes: &[u8], out: &mut Vec<u8>) {
             if count < RUN_CHARS_MIN {
                 continue;
             }
-            let units = bytes[from..from + 2 * count].chunks_exact(2);
-            let text: String = units.map(|unit| char::from(unit[letter])).collect();
+            let (units, _) = bytes[from..from + 2 * count].as_chunks::<2>();
+            let text: String = units.iter().map(|unit| char::from(unit[letter])).collect();
             out.extend(text.as_bytes());
             out.extend(GAP);
             end = end.max(from + 2 * count);
@@ -29,11 +29,11 @@ pub(super) fn decode(bytes: &[u8], out: &mut Vec<u8>) {
 
 /// How many units follow each other in which the byte at `letter` is a letter of Latin-1 and the other one is zero.
 fn letters(bytes: &[u8], letter: usize) -> usize {
-    let is_text = |unit: &&[u8]| {
+    let is_text = |unit: &&[u8; 2]| {
         let (byte, other) = (unit[letter], unit[1 - letter]);
         other == 0 && (matches!(byte, b'\t' | b'\n' | b'\r' | 0x20..=0x7E) || byte >= 0xA0)
     };
-    bytes.chunks_exact(2).take_while(is_text).count()
+    bytes.as_chunks().0.iter().take_while(is_text).count()
 }
 
 #[cfg(test)]

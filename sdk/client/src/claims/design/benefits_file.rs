@@ -194,7 +194,7 @@ impl Category {
             claim_types: self.claim_types.clone().unwrap_or_default(),
             drug: self.drug == Some(true),
             out_of_network: self.outside(source, &sharing, plan.outside_bps)?,
-            in_network: Some(sharing).filter(|_| self.covered != Some(false)),
+            in_network: (self.covered != Some(false)).then_some(sharing),
             emergency: self.emergency == Some(true),
             visits_max: self.visits_max,
             units_max: self.units_max,
