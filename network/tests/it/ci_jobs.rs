@@ -12,9 +12,8 @@ use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use rustix::process::{Pid, Signal, kill_process};
 
-use crate::support::{Running, text};
+use crate::support::{Running, binary, text};
 
-const PROGRAM: &str = env!("CARGO_BIN_EXE_carecord");
 const TIMEOUT: Duration = Duration::from_secs(60);
 const UP: &str = "network up --topology topology.toml";
 const INTERRUPTIONS: usize = 30;
@@ -49,7 +48,7 @@ fn two_ports() -> [u16; 2] {
 }
 
 fn command(network: &Running, line: &str) -> Command {
-    let mut command = network.program(PROGRAM);
+    let mut command = network.program(binary());
     command.args(line.split(' ')).stdout(Stdio::null()).stderr(Stdio::null());
     command
 }
@@ -59,7 +58,7 @@ fn processes(network: &Running) -> Vec<Process> {
     let mut found = Vec::new();
     for entry in fs::read_dir("/proc").unwrap().flatten() {
         let line = fs::read_to_string(entry.path().join("cmdline")).unwrap_or_default();
-        if line.starts_with(PROGRAM) && line.contains(network.dir()) {
+        if line.starts_with(text(&binary())) && line.contains(network.dir()) {
             found.extend(
                 entry.file_name().to_str().and_then(|pid| Process::running(pid.parse().ok()?)),
             );
@@ -93,7 +92,7 @@ fn a_start_that_is_interrupted_at_any_moment_can_be_repeated_and_stopped() {
         let line = if is_detached { format!("{UP} --detach") } else { UP.to_owned() };
         // Under nohup, the command would inherit that SIGHUP is ignored, and never end.
         let mut first = network.program("env");
-        first.args(["--default-signal=HUP", PROGRAM]).args(line.split(' '));
+        first.arg("--default-signal=HUP").arg(binary()).args(line.split(' '));
         let mut first = first.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
         // The first steps are the shortest, so early moments are drawn more often.
         let moment = whole_start.mul_f64(rng.random::<f64>().powi(2));
@@ -164,12 +163,13 @@ fn nodes_end_when_a_deletion_leaves_their_directories_standing() {
 fn a_suggested_command_can_be_pasted_whatever_the_directory_is_called() {
     let network = small_network(two_ports());
     let directory = "the job's $dir";
-    let mut init = network.program(PROGRAM);
+    let mut init = network.program(binary());
     init.args(["network", "init", "--topology", "topology.toml", "--dir", directory]);
     let said = String::from_utf8(init.output().unwrap().stdout).unwrap();
     let suggested = said.split('`').nth(1).unwrap().replace("network up", "network down");
     let mut shell = network.program("sh");
-    let pasted = shell.arg("-c").arg(suggested.replacen("carecord", PROGRAM, 1)).output().unwrap();
+    let suggested = suggested.replacen("carecord", text(&binary()), 1);
+    let pasted = shell.arg("-c").arg(&suggested).output().unwrap();
     assert!(pasted.status.success(), "{suggested}: {}", String::from_utf8_lossy(&pasted.stderr));
 }
 
@@ -177,7 +177,7 @@ fn a_suggested_command_can_be_pasted_whatever_the_directory_is_called() {
 fn nodes_do_not_keep_the_lock_of_the_job_that_started_them() {
     let network = small_network(two_ports());
     let mut job = network.program("flock");
-    job.args(["job.lock", PROGRAM]).args(UP.split(' ')).arg("--detach");
+    job.arg("job.lock").arg(binary()).args(UP.split(' ')).arg("--detach");
     assert!(job.output().unwrap().status.success());
     assert_eq!(processes(&network).len(), 2);
     File::open(network.path("job.lock")).unwrap().try_lock().unwrap();

@@ -1,6 +1,6 @@
 //! Exit codes and messages of commands that cannot do what they are asked.
 
-use crate::support::{carecord, failure, json, text};
+use crate::support::{binary, carecord, failure, json, text};
 
 #[test]
 fn a_wrong_command_line_ends_with_2() {
@@ -164,7 +164,7 @@ fn a_copy_of_a_network_directory_is_refused_but_a_link_is_not() {
 fn a_node_that_has_replaced_its_process_writes_its_pid_file_before_anything_else() {
     let root = tempfile::tempdir().unwrap();
     let pid_file = root.path().join("pid");
-    let mut node = std::process::Command::new(env!("CARGO_BIN_EXE_carecord"))
+    let mut node = std::process::Command::new(binary())
         .args(["node", "run", "peer", "--config", text(&root.path().join("missing.toml"))])
         .env("CARECORD_STARTED_PID_FILE", &pid_file)
         .stdin(std::process::Stdio::null())

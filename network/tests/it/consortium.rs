@@ -2,6 +2,8 @@
 
 use std::process::Command;
 
+use crate::support::binary;
+
 const TEMPLATE: &str = include_str!("../../src/consortium/management/template.toml");
 
 /// What `consortium apply` prints for a file on an empty host, and whether it succeeds.
@@ -10,11 +12,7 @@ fn apply(text: &str, option: &str) -> (String, bool) {
     std::fs::write(root.path().join("c.toml"), text).unwrap();
     let line =
         ["consortium", "apply", "c.toml", "--dir=host", "--host=ledger.hospital-a.example", option];
-    let done = Command::new(env!("CARGO_BIN_EXE_carecord"))
-        .args(line)
-        .current_dir(&root)
-        .output()
-        .unwrap();
+    let done = Command::new(binary()).args(line).current_dir(&root).output().unwrap();
     assert!(!root.path().join("host").exists());
     (String::from_utf8([done.stdout, done.stderr].concat()).unwrap(), done.status.success())
 }

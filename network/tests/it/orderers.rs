@@ -2,7 +2,7 @@
 
 use carecord_wait::eventually_blocking;
 
-use crate::support::{Running, carecord, failure, json};
+use crate::support::{Running, binary, carecord, failure, json};
 
 fn leaders(dir: &str) -> Vec<String> {
     let status = json(&["orderer", "status", "--dir", dir]);
@@ -142,7 +142,7 @@ impl Supervised {
     fn start_orderers(&mut self, network: &Running) {
         for name in ["orderer1", "orderer2", "orderer3"] {
             let config = format!("{}/nodes/{name}/node.toml", network.dir());
-            let mut command = network.program(env!("CARGO_BIN_EXE_carecord"));
+            let mut command = network.program(binary());
             self.0.push(
                 command.args(["node", "run", "orderer", "--config", &config]).spawn().unwrap(),
             );

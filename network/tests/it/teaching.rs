@@ -5,7 +5,7 @@ use std::path::Path;
 use carecord_health::vocabulary::Role;
 use clap::{Arg, Command};
 
-use crate::support::{Running, text};
+use crate::support::{Running, binary, text};
 
 const EXAMPLES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/src/cli/help/examples.sh");
 const UNKNOWN_ID: &str = "0123456789abcdef0123456789abcdef";
@@ -13,7 +13,8 @@ const UNKNOWN_ID: &str = "0123456789abcdef0123456789abcdef";
 #[test]
 fn the_examples_in_the_help_run_as_they_are_shown() {
     let network = Running::unmade();
-    let programs = Path::new(env!("CARGO_BIN_EXE_carecord")).parent().unwrap();
+    let program = binary();
+    let programs = program.parent().unwrap();
     let path = format!("{}:{}", text(programs), std::env::var("PATH").unwrap());
     let output = network.program("bash").args(["-x", EXAMPLES]).env("PATH", path).output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
@@ -87,7 +88,7 @@ fn arguments_for(command: &Command) -> Vec<String> {
 /// The names of all functions of the health contracts, such as `records:Open`, and those of several words, such as `ListMine`.
 fn function_names(network: &Running) -> Vec<String> {
     let line = "tx evaluate health org.hyperledger.fabric:GetMetadata --as alice";
-    let said = network.program(env!("CARGO_BIN_EXE_carecord")).args(line.split(' ')).output();
+    let said = network.program(binary()).args(line.split(' ')).output();
     let metadata: serde_json::Value = serde_json::from_slice(&said.unwrap().stdout).unwrap();
     let mut names = Vec::new();
     for (contract, described) in metadata["contracts"].as_object().unwrap() {
@@ -130,7 +131,7 @@ fn no_refusal_of_a_role_or_an_unknown_id_speaks_of_functions() {
         }
         // Each command is wrong for at least one of them, and right for most of the others.
         for user in ["registrar-a", "alice", "doctor-a", "insurer-clerk"] {
-            let mut run = network.program(env!("CARGO_BIN_EXE_carecord"));
+            let mut run = network.program(binary());
             run.args(name.split(' ')).args(arguments_for(&command)).args(["--as", user]);
             let said = String::from_utf8(run.output().unwrap().stderr).unwrap();
             let is_role_refusal = said.contains("CR-CC-020");
@@ -226,7 +227,7 @@ fn adding_a_portal_can_be_repeated_when_its_port_is_free_again() {
 fn a_command_that_is_typed_inside_the_network_directory_is_told_its_path() {
     let network = Running::unmade();
     network.run("network init");
-    let mut status = network.program(env!("CARGO_BIN_EXE_carecord"));
+    let mut status = network.program(binary());
     status.args(["network", "status"]).env_remove("CARECORD_DIR").current_dir(network.dir());
     let said = String::from_utf8(status.output().unwrap().stderr).unwrap();
     assert!(said.contains(&format!("add --dir {}\n", network.dir())), "{said}");

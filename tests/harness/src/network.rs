@@ -11,9 +11,13 @@ pub fn binary() -> PathBuf {
     if let Some(program) = std::env::var_os("CARECORD_BIN") {
         return program.into();
     }
-    // Cargo puts test programs into `deps`, beside the programs.
-    let test = std::env::current_exe().expect("a test has a path");
-    test.parent().expect("it is in a directory").with_file_name("carecord")
+    program_above(&std::env::current_exe().expect("a test has a path"))
+}
+
+/// Cargo puts a test some directories below the programs. How many depends on its version.
+fn program_above(test: &Path) -> PathBuf {
+    let mut candidates = test.ancestors().map(|directory| directory.join("carecord"));
+    candidates.find(|program| program.is_file()).expect("carecord is built: pass --workspace")
 }
 
 /// Runs `carecord` with these arguments.
