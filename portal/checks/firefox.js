@@ -1,6 +1,7 @@
 // portal-firefox
 
-import { firefox } from "playwright-core";
+// The Playwright of the other checks sends a WebDriver BiDi command that Firefox ESR does not have.
+import { firefox } from "playwright-for-firefox";
 import { check, onPath } from "./stage.js";
 import { firstDay } from "./stories/patient.js";
 
