@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { createHash, createPublicKey } from "node:crypto";
 import { existsSync } from "node:fs";
 import { deflateRawSync, deflateSync, inflateRawSync, inflateSync } from "node:zlib";
+// Its own version of `cbor` encodes only one byte on Node.js 26, so package.json overrides that.
 import dcc from "dcc-utils";
 import jsQR from "jsqr";
 import { Directory, SHCReader, SHLViewer } from "kill-the-clipboard";
