@@ -3,7 +3,7 @@
 // The command finds the network's folder in CARECORD_NETWORK. If that is set already, the network it names is used and
 // left running. The network's own folder is removed at the end, and kept when the command fails.
 import { spawn, spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -34,7 +34,11 @@ function run([command, ...args], dir) {
 async function withNetwork(command) {
   if (process.env.CARECORD_NETWORK) return run(command, process.env.CARECORD_NETWORK);
   const dir = mkdtempSync(join(tmpdir(), "carecord-compat-"));
-  let status = carecord("--quiet", "network", "up", "--ca", "--topology", TOPOLOGY, "--dir", dir, "--detach");
+  // fabric-network sends a discovered host as the TLS server name, and Node.js refuses an IP address there.
+  const topology = `${dir}.toml`;
+  writeFileSync(topology, readFileSync(TOPOLOGY, "utf8").replaceAll("[[nodes]]\n", '$&host = "localhost"\n'));
+  let status = carecord("--quiet", "network", "up", "--ca", "--topology", topology, "--dir", dir, "--detach");
+  rmSync(topology);
   if (status === 0) {
     try {
       status = await run(command, dir);

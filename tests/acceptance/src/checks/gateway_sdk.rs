@@ -44,7 +44,9 @@ pub(super) async fn node_file(
     test: &str,
     tests_min: u64,
 ) -> Outcome<Finding> {
-    let trial = Trial::up(context, name, &format!("ca = true\n{TOPOLOGY}")).await?;
+    // As in with-network.js, which has the reason.
+    let topology = TOPOLOGY.replace("[[nodes]]\n", "[[nodes]]\nhost = \"localhost\"\n");
+    let trial = Trial::up(context, name, &format!("ca = true\n{topology}")).await?;
     let folder = sources().join("tests/compat/node");
     let said = Program::new("node")
         .args([
