@@ -42,7 +42,8 @@ TIER=$("$programs/carecord-acceptance" tier)
 case ${BUILD:-} in
   demo)
     echo "building the program with optimised nodes (15 to 25 minutes the first time) ..." >&2
-    CARECORD_REVISION=$(revision) cargo build --profile demo --locked -p carecord --bin carecord
+    # The tier starts this program tens of thousands of times. At a fixed address, the loader has almost nothing to relocate.
+    CARECORD_REVISION=$(revision) cargo rustc --profile demo --locked -p carecord --bin carecord -- -Crelocation-model=static
     programs=$CARECORD_CACHE/demo
     mkdir -p "$programs"
     ln -f "$CARGO_TARGET_DIR"/{demo/carecord,debug/carecord-{acceptance,pack,chaincode-template}} "$programs"
