@@ -9,7 +9,7 @@ use crate::{
         matching::{Batch, Demand, SIDE_MAX, Supply},
         model::{BatchHead, Pool},
         own_pool, request, slots, store,
-        words::{SlotStatus, Specialty},
+        words::{RequestStatus, SlotStatus, Specialty},
     },
     error,
     ids::Id,
@@ -95,6 +95,9 @@ fn demands(
         if request::is_waiting(context, &request)? {
             let seen = facts::seen(context, &request.patient)?;
             demands.push(facts::demand(&request, seen, at));
+        } else if request.status == RequestStatus::Open {
+            // The patient has died, perhaps on another channel. Her request would otherwise keep one of the places for ever.
+            request::close(context, request)?;
         }
     }
     Ok(demands)

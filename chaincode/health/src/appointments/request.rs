@@ -165,7 +165,7 @@ pub(crate) fn amend(
 
 /// `Cancel(requestId)`: also undoes its match, until the patient has checked in.
 pub(crate) fn cancel(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
-    let mut request = own(context, &id)?;
+    let request = own(context, &id)?;
     match request.status {
         RequestStatus::Open => {}
         RequestStatus::Matched => {
@@ -182,10 +182,16 @@ pub(crate) fn cancel(context: &mut Context<'_>, id: Id) -> Result<(), ContractEr
             return Err(error::STATE.because("the request is over"));
         }
     }
+    let change = RequestChange { request: id, bumps: request.bumps };
+    close(context, request)?;
+    context.event(REQUEST_CLOSED, &change)
+}
+
+/// Ends a request that holds no match.
+pub(super) fn close(context: &mut Context<'_>, mut request: Request) -> Result<(), ContractError> {
     request.status = RequestStatus::Closed;
     request.matched = None;
-    set_status(context, &request)?;
-    context.event(REQUEST_CLOSED, &RequestChange { request: id, bumps: request.bumps })
+    set_status(context, &request)
 }
 
 /// The caller's own request.
@@ -201,7 +207,7 @@ pub(super) fn find(context: &mut Context<'_>, id: &Id) -> Result<Option<Request>
     context.get(&store::request(id))
 }
 
-/// Whether a request may be matched. That of a patient who has died may not, unless the death is reversed.
+/// Whether a request may be matched. That of a patient who has died may not, and the next batch closes it.
 pub(super) fn is_waiting(
     context: &mut Context<'_>,
     request: &Request,

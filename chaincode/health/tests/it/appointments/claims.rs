@@ -150,7 +150,7 @@ fn a_patient_who_does_not_confirm_in_time_bears_it_and_not_the_doctor() {
 }
 
 #[test]
-fn a_dead_patients_request_leaves_the_pool_until_the_death_is_reversed() {
+fn a_dead_patients_request_is_not_picked_and_the_next_batch_closes_it() {
     let mut clinic = Clinic::new();
     let [(patient, dead), (_, living)] = queue(&mut clinic, 2).try_into().ok().unwrap();
     let [one, two] = officers(&mut clinic.town);
@@ -167,8 +167,20 @@ fn a_dead_patients_request_leaves_the_pool_until_the_death_is_reversed() {
     clinic.town.refused(&doctor, &["appointments:Claim", &dead, &slots[0]], "CR-CC-050");
     let picked: Value = clinic.town.ok(&doctor, &["appointments:Claim", &living, &slots[0]]);
     assert_eq!(picked["pick"]["rank"], 1);
-    clinic.run();
 
     let _: Value = clinic.town.ok(&one.identity, &["office:Reopen", &patient.id]);
     assert_eq!(listed(&mut clinic), [dead.as_str()]);
+
+    // She dies between the freezing of a batch and its run.
+    let batch = clinic.freeze();
+    for officer in [&one, &two] {
+        let _: Value = clinic.town.ok(&officer.identity, &["office:Close", &terms(&patient, None)]);
+    }
+    let admin = clinic.town_admin();
+    let _: Value = clinic.town.ok(&admin, &["appointments:RunMatching", &batch]);
+    clinic.run();
+    let _: Value = clinic.town.ok(&one.identity, &["office:Reopen", &patient.id]);
+    let own: Value = clinic.town.ok(&patient.identity, &["appointments:ListMine", "", "10"]);
+    assert_eq!(own["items"][0]["status"], "closed");
+    assert!(listed(&mut clinic).is_empty());
 }
