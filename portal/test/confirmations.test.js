@@ -176,6 +176,11 @@ test("a patient cannot look confirmed, or change the confirmed name", async () =
   const reader = { person: doctorB.person, purpose: "TREAT", open: async () => new Map([[id, { content }]]) };
   const sources = async (record) => (await evidenceOf(reader, [{ ...record, card }], [])).confirmed.length;
   assert.equal(await sources(original), 1);
+  for (const past of [{ use: "maiden" }, { use: "official", period: { end: "2010-06-01" } }]) {
+    const opened = { content: json({ resourceType: "Patient", name: [{ text: "Former Name", ...past }] }) };
+    const ofPast = { ...reader, open: async () => new Map([[id, opened]]) };
+    assert.deepEqual((await evidenceOf(ofPast, [{ ...original, card }], [])).confirmed, []);
+  }
   assert.equal(
     await sources(
       await contracts.records.addVersion({ id, version: 2, cid, size, suite, commitment, dataKey: randomId() }),

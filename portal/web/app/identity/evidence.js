@@ -2,7 +2,7 @@
 
 import { pieces } from "../../../../sdk/javascript/src/bytes.js";
 import { isDate } from "../../../../sdk/javascript/src/formats/date.js";
-import { presentName } from "../../../../sdk/javascript/src/formats/human-name.js";
+import { isPastName, presentName } from "../../../../sdk/javascript/src/formats/human-name.js";
 import { texts } from "../../../../sdk/javascript/src/formats/json.js";
 import { unlessOlderPeer } from "../../../../sdk/javascript/src/health/refusals.js";
 import { jsonIn, list, object, text, textOf } from "../sdk.js";
@@ -128,9 +128,9 @@ function registrationIn(record, content) {
   return { name: nameIn(patient), birthDate, recordNumber: numberIn(patient), record: record.id };
 }
 
-/** @param {Json} patient */
+/** A past name does not confirm who the patient is now. @param {Json} patient */
 function nameIn(patient) {
-  const name = presentName(list(patient.name)) ?? {};
+  const name = presentName(list(patient.name).filter((it) => !isPastName(it))) ?? {};
   const spelt = [...texts(name.given), text(name.family)].join(" ").trim();
   return (text(name.text) || spelt).slice(0, 2 * NAME_CHARACTERS_MAX);
 }

@@ -12,11 +12,24 @@ export function presentName(names) {
   return present;
 }
 
+/** Whether the source says that the person no longer has this name. @param {unknown} name */
+export const isPastName = (name) => isFormer(name) || endOf(name) !== undefined;
+
 /** A text that sorts higher for the better name. @param {unknown} name */
 function rankOf(name) {
-  const { use, period } = object(name);
-  const isFormer = use === "old" || use === "maiden";
-  const { end } = object(period);
-  const hasEnd = typeof end === "string" && !end.startsWith(NO_END);
-  return [Number(!isFormer), Number(!hasEnd), hasEnd ? end : "", Number(use === "official")].join(" ");
+  const end = endOf(name);
+  const isOfficial = object(name).use === "official";
+  return [Number(!isFormer(name)), Number(end === undefined), end ?? "", Number(isOfficial)].join(" ");
+}
+
+/** @param {unknown} name */
+function isFormer(name) {
+  const { use } = object(name);
+  return use === "old" || use === "maiden";
+}
+
+/** @param {unknown} name */
+function endOf(name) {
+  const { end } = object(object(name).period);
+  return typeof end === "string" && !end.startsWith(NO_END) ? end : undefined;
 }
