@@ -4,6 +4,7 @@ use serde_json::{Value, json};
 
 use crate::support::Running;
 
+mod linked;
 mod status;
 
 const CLERK: &str = "--plan plan.json --books books.json --as insurer-clerk";

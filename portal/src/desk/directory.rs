@@ -12,6 +12,7 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::State as Shared;
+use carecord_chaincode::codes::ROLE;
 use carecord_channel::readers::{Access, ReadPath, Reader};
 use carecord_client::codes::Code;
 use carecord_client::contacts;
@@ -22,6 +23,7 @@ use carecord_health::error::ABSENT;
 use carecord_health::identity::PublicSubject;
 use carecord_health::ids::Id;
 use carecord_health::vocabulary::Role;
+use carecord_sdk::NO_SUCH_FUNCTION;
 use carecord_sdk::health::calls;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -174,9 +176,10 @@ fn is_in_circle<'a>(
 }
 
 fn duplicates_of(ledger: &Ledger, id: &Id) -> Outcome<Vec<Id>> {
+    // This is no patient of the hospital, or the peer's release does not tell a registrar.
+    let without_account = [ABSENT.id, ROLE.id, NO_SUCH_FUNCTION];
     match Handle::current().block_on(ledger.call(calls::office::account(id))) {
-        // This is no patient of the hospital, or the peer's release does not tell a registrar.
-        Err(failure) if failure.is_refusal() => Ok(Vec::new()),
+        Err(failure) if without_account.contains(&failure.code()) => Ok(Vec::new()),
         found => found.map(|account| account.duplicates),
     }
 }

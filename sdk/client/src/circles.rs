@@ -7,9 +7,9 @@ use carecord_health::error as refusal;
 use carecord_health::identity::PublicSubject;
 use carecord_health::ids::Id;
 use carecord_health::vocabulary::Role;
-use carecord_sdk::Error;
 use carecord_sdk::health::calls;
 use carecord_sdk::health::{Person, register_person};
+use carecord_sdk::{Error, NO_SUCH_FUNCTION};
 use futures::future::join_all;
 use tokio::sync::OnceCell;
 
@@ -23,8 +23,11 @@ use crate::wallet::{key_hash, known_id};
 
 const INCOMPLETE: &str = "this answer is incomplete: the peer cannot open the ledger of a circle (CR-LED-002). \
     Its claims, grants and audit entries are missing. `carecord network status` names the circle";
+pub(crate) const NOT_ENTERED: &str = "this answer may be incomplete: an account that is linked to this one \
+    may have claims and grants in a circle that this one is not in (CR-CIR-003). The hospital's registrar \
+    adds it with `carecord circle enter`";
 
-/// What was read from several channels, except those whose ledger the peer cannot open.
+/// What was read from several channels, except those whose ledger the peer cannot open, or that a patient has yet to enter.
 pub(crate) struct Partial<T> {
     pub(crate) items: Vec<T>,
     /// Whether a channel is missing.
@@ -37,19 +40,23 @@ impl<T> Partial<T> {
         answers: Vec<Outcome<impl IntoIterator<Item = T>>>,
         output: Output,
     ) -> Outcome<Self> {
-        let (mut items, mut is_incomplete) = (Vec::new(), false);
+        let mut items = Vec::new();
+        let mut is_damaged = false;
+        let mut is_outside = false;
         for answer in answers {
             match answer {
-                Err(failure) if failure.code() == Code::LedgerDamaged.text() => {
-                    is_incomplete = true
-                }
+                Err(failure) if failure.code() == Code::LedgerDamaged.text() => is_damaged = true,
+                Err(failure) if is_not_entered(&failure) => is_outside = true,
                 answer => items.extend(answer?),
             }
         }
-        if is_incomplete {
+        if is_damaged {
             output.warning(INCOMPLETE);
         }
-        Ok(Self { items, is_incomplete })
+        if is_outside {
+            output.warning(NOT_ENTERED);
+        }
+        Ok(Self { items, is_incomplete: is_damaged || is_outside })
     }
 
     /// Fails if the user has named no id, because the only item that was read may not be the only one.
@@ -115,10 +122,12 @@ impl Session {
         user: &UserEntry,
         parent: &str,
     ) -> Outcome<Vec<(String, Person)>> {
-        self.ask_circles(user, parent).await.into_iter().filter_map(Result::transpose).collect()
+        let mut asked = self.ask_circles(user, parent).await;
+        asked.retain(|answer| !answer.as_ref().is_err_and(is_not_entered));
+        asked.into_iter().filter_map(Result::transpose).collect()
     }
 
-    /// The same, with an outcome for each circle.
+    /// The same, with an outcome for each circle. [`is_not_entered`] marks one in which a duplicate of the patient may be.
     pub(crate) async fn ask_circles(
         &self,
         user: &UserEntry,
@@ -143,18 +152,21 @@ impl Session {
         join_all(asked).await
     }
 
-    /// The accounts that are linked to a patient's, as far as this directory has a registrar who could enter her.
+    /// The accounts that are linked to a patient's.
     async fn duplicates(&self, user: &UserEntry, parent: &str) -> Outcome<Vec<Id>> {
-        let is_patient = user.role.as_deref() == Some(Role::Patient.as_str());
-        if !is_patient || self.file().registrar(&user.organisation).is_err() {
+        if user.role.as_deref() != Some(Role::Patient.as_str()) {
             return Ok(Vec::new());
         }
         let person = self.person(user, parent)?;
         let ask = || person.call(calls::office::account(person.id()));
-        match Box::pin(retry(ask)).await.map_err(|error| from_sdk(&error)) {
-            // The patient is not registered, or the peer's release has no records office.
-            Err(failure) if failure.is_refusal() => Ok(Vec::new()),
-            found => found.map(|account| account.duplicates),
+        // The patient is not registered, or the peer's release has no records office.
+        let without_account = [refusal::PERSON.id, refusal::ABSENT.id, NO_SUCH_FUNCTION];
+        match Box::pin(retry(ask)).await {
+            Ok(account) => Ok(account.duplicates),
+            Err(error) if without_account.iter().any(|code| error.is_refused(code)) => {
+                Ok(Vec::new())
+            }
+            Err(error) => Err(from_sdk(&error)),
         }
     }
 
@@ -167,7 +179,9 @@ impl Session {
         circle: &str,
     ) -> Outcome<bool> {
         for duplicate in duplicates {
-            let registrar = self.file().registrar(&user.organisation)?;
+            let Ok(registrar) = self.file().registrar(&user.organisation) else {
+                return Err(self.not_entered(circle, &user.organisation, duplicate));
+            };
             if known_here(&self.person(registrar, circle)?, registrar, duplicate).await?.is_none() {
                 continue;
             }
@@ -243,6 +257,11 @@ impl Session {
         )
         .hint(format!("on the host of {home}: `carecord circle enter {id} --with {other}`"))
     }
+}
+
+/// Whether somebody must be entered in a circle by a registrar whose keys are elsewhere.
+pub(crate) fn is_not_entered(failure: &Failure) -> bool {
+    failure.code() == Code::NotInCircle.text()
 }
 
 /// Whether a circle still has the encryption key that was lost before a recovery on the main channel.

@@ -12,7 +12,7 @@ use carecord_sdk::health::Person;
 use futures::future::{LocalBoxFuture, try_join_all};
 
 use crate::acting::Acting;
-use crate::circles::{Partial, known_here};
+use crate::circles::{self, Partial, known_here};
 use crate::codes::Code;
 use crate::error::{Failure, Missing, Outcome};
 use crate::output::Output;
@@ -42,11 +42,22 @@ impl Acting {
 
     /// They on this channel, and in each of its circles in which they are entered.
     pub(crate) async fn everywhere(&self) -> Outcome<Vec<Self>> {
-        let circles = self.session.in_circles(&self.user, &self.channel).await?.into_iter();
-        Ok([self.clone()]
-            .into_iter()
-            .chain(circles.map(|(channel, person)| Self { person, channel, ..self.clone() }))
-            .collect())
+        let mut places = vec![self.clone()];
+        let mut is_outside = false;
+        for answer in self.session.ask_circles(&self.user, &self.channel).await {
+            match answer {
+                Ok(Some((channel, person))) => {
+                    places.push(Self { person, channel, ..self.clone() })
+                }
+                Ok(None) => {}
+                Err(failure) if circles::is_not_entered(&failure) => is_outside = true,
+                Err(failure) => return Err(failure),
+            }
+        }
+        if is_outside {
+            self.output.warning(circles::NOT_ENTERED);
+        }
+        Ok(places)
     }
 
     /// They on this channel, and in every circle of their organisation: a guardian or a registrar need not be entered.
