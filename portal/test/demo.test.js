@@ -207,3 +207,12 @@ test("a new account finds the bills of the old one that is linked to it, and end
   const [mandate] = (await as("auditor", "audit mandates")).mandates;
   assert.ok((await kept.contracts.audit.endMandate(mandate.id)).ended);
 });
+
+test("a patient without hospital records gets a copy of her audit log", async () => {
+  await run("identity", "register", "newcomer", "--organisation", "HospitalA", "--role", "patient");
+  writeFileSync(`${root}/asked.txt`, "her letter");
+  const disclose = "office disclose newcomer --ground subject-access --evidence asked.txt --out her-copy";
+  await assert.rejects(as("officer-1", disclose), /CR-CC-056/);
+  await as("officer-2", disclose);
+  assert.ok(existsSync(`${root}/her-copy/access-log.txt`));
+});

@@ -114,10 +114,19 @@ pub(crate) fn all_of(
     context: &mut Context<'_>,
     person: &Subject,
 ) -> Result<Vec<Id>, ContractError> {
-    let mut ids = vec![person.id.clone()];
-    if person.role == Role::Patient {
-        ids.extend(duplicates(context, &person.id)?);
+    match person.role {
+        Role::Patient => with_duplicates(context, &person.id),
+        _ => Ok(vec![person.id.clone()]),
     }
+}
+
+/// The same for a patient.
+pub(crate) fn with_duplicates(
+    context: &mut Context<'_>,
+    patient: &Id,
+) -> Result<Vec<Id>, ContractError> {
+    let mut ids = vec![patient.clone()];
+    ids.extend(duplicates(context, patient)?);
     Ok(ids)
 }
 

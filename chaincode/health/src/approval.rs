@@ -193,6 +193,13 @@ impl Matter {
         store(context, &request)
     }
 
+    /// Gives the request a new id, because it is about more records than a signer may have seen.
+    pub(crate) fn renew(&self, context: &mut Context<'_>) -> Result<(), ContractError> {
+        let Some(request) = context.get::<ApprovalRequest>(&self.key())? else { return Ok(()) };
+        unlist(context, &request)?;
+        store(context, &ApprovalRequest { id: self.new_id(context), ..request })
+    }
+
     /// Adds the caller's signature as the second one. See [`Self::check_second`].
     pub(crate) fn countersign(
         &self,
@@ -321,11 +328,20 @@ impl Matter {
         context: &mut Context<'_>,
         limit: usize,
     ) -> Result<Vec<Id>, ContractError> {
-        let patient = scope(self.patient.as_ref());
-        let id = key_id(&self.id);
+        let [patient, id] = self.part_prefix();
         let prefix = [patient.as_str(), id.as_str()];
         let listed = page::index(context, "approvalpart", &prefix, "", limit)?;
         Ok(listed.items.into_iter().flatten().filter_map(Id::new).collect())
+    }
+
+    /// How many records the request is about.
+    pub(crate) fn count_parts(&self, context: &mut Context<'_>) -> Result<usize, ContractError> {
+        let [patient, id] = self.part_prefix();
+        Ok(page::whole(context, "approvalpart", &[patient.as_str(), id.as_str()])?.len())
+    }
+
+    fn part_prefix(&self) -> [Id; 2] {
+        [scope(self.patient.as_ref()), key_id(&self.id)]
     }
 
     /// Takes records out of the request, and closes it if they were the last.
@@ -373,8 +389,8 @@ impl Matter {
     }
 
     fn part_key(&self, record: &Id) -> String {
-        let patient = scope(self.patient.as_ref());
-        build("approvalpart", &[patient.as_str(), key_id(&self.id).as_str(), record.as_str()])
+        let [patient, id] = self.part_prefix();
+        build("approvalpart", &[patient.as_str(), id.as_str(), record.as_str()])
     }
 }
 

@@ -4,7 +4,7 @@ use carecord_chaincode::key::composite_bounds;
 
 use super::facts::subject;
 use crate::{
-    approval::{self, ApprovalKind, ApprovalRequest, Attachment},
+    approval::{self, ApprovalRequest, Attachment},
     committed::{Committed, Ranged, read},
     ids::{ContentId, Id, KeyHash, MspId},
     keys::{custodian_id, office_id, registrar_id},
@@ -69,9 +69,7 @@ pub fn attachment_of_guardianship(
 ) -> Option<Attachment> {
     let request: ApprovalRequest = read(state, &approval::key(Some(scope), id)).ok()?;
     let person = subject(state, by).ok().filter(|person| person.active)?;
-    let is_party = matches!(request.kind, ApprovalKind::Guardian | ApprovalKind::LiftBlock)
-        && request.id == *id
-        && request.audience.contains(&person.id);
+    let is_party = request.id == *id && request.is_guardianship_of(&person.id);
     current(request, now).filter(|_| is_party)
 }
 

@@ -229,4 +229,10 @@ impl ApprovalRequest {
     pub fn is_signed_by(&self, person: &Id) -> bool {
         self.signatures.iter().any(|signature| signature.by == *person)
     }
+
+    /// Whether it is about a guardianship, and this person is the ward or the guardian.
+    pub fn is_guardianship_of(&self, person: &Id) -> bool {
+        matches!(self.kind, ApprovalKind::Guardian | ApprovalKind::LiftBlock)
+            && self.audience.contains(person)
+    }
 }

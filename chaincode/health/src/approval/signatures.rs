@@ -2,8 +2,12 @@
 
 use carecord_chaincode::{Context, ContractError};
 
-use super::model::{ApprovalRequest, ApprovalStatus, SecondParty, Signature};
-use crate::{error, office, person, two_parties, vocabulary::Role};
+use super::model::{ApprovalKind, ApprovalRequest, ApprovalStatus, SecondParty, Signature};
+use crate::{
+    account::{self, AccountState},
+    error, office, person, two_parties,
+    vocabulary::Role,
+};
 
 pub(crate) fn of_caller(context: &mut Context<'_>) -> Result<Signature, ContractError> {
     let actor = person::actor(context)?;
@@ -29,8 +33,10 @@ pub(super) fn as_of_now(
         SecondParty::Colleague => !request.signatures.is_empty(),
         _ => request.signatures.first() == signed.first(),
     };
-    let stands =
-        has_first && context.now() <= request.expires && is_of_present_hospital(context, &request)?;
+    let stands = has_first
+        && context.now() <= request.expires
+        && is_of_present_hospital(context, &request)?
+        && !links_to_duplicate(context, &request)?;
     request.status = match request.signatures.len() {
         _ if !stands => ApprovalStatus::Lapsed,
         1 => ApprovalStatus::Open,
@@ -63,6 +69,19 @@ fn is_of_present_hospital(
     let patient = request.patient.as_ref().filter(|_| request.kind.needs_own_hospital());
     let Some(patient) = patient.filter(|_| !is_settled) else { return Ok(true) };
     Ok(person::find(context, patient)?.is_some_and(|patient| patient.msp == request.proposer))
+}
+
+/// Links form no chain, so a link cannot be signed while the account that it would keep is itself a duplicate.
+fn links_to_duplicate(
+    context: &mut Context<'_>,
+    request: &ApprovalRequest,
+) -> Result<bool, ContractError> {
+    match (request.kind, &request.person) {
+        (ApprovalKind::Link, Some(kept)) => {
+            Ok(matches!(account::state(context, kept)?, AccountState::Merged(_)))
+        }
+        _ => Ok(false),
+    }
 }
 
 /// The rules that all requests share. The approving function checks the signer's role.

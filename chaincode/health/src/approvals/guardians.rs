@@ -3,6 +3,7 @@
 use carecord_chaincode::{Context, ContractError};
 
 use crate::{
+    account,
     approval::{self, ApprovalKind, Draft, Matter, SecondParty},
     audit::{self, Step},
     closure::ClosureProgress,
@@ -43,8 +44,11 @@ pub(crate) fn lift_block(
         None => approval::own_patient(context, &patient)?,
     };
     let blocked = limits::active(context, &patient, &guardian)?.ok_or_else(limits::absent)?;
-    let mut blocks = resuming::copied_endings(context, &patient, &guardian)?;
-    blocks.extend(resuming::denial(context, &patient, &guardian)?);
+    let mut blocks = Vec::new();
+    for subject in account::with_duplicates(context, &guardian)? {
+        blocks.extend(resuming::copied_endings(context, &patient, &subject)?);
+        blocks.extend(resuming::denial(context, &patient, &subject)?);
+    }
     if blocks.is_empty() {
         return Err(error::STATE.because("this guardian is not blocked"));
     }

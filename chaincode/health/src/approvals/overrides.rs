@@ -5,7 +5,7 @@ use carecord_chaincode::{Context, ContractError, json_object};
 use super::acts::terms;
 use crate::{
     account::{self, AccountState},
-    approval::{self, ApprovalKind, ApprovalRequest, Matter},
+    approval::{ApprovalKind, ApprovalRequest, Matter},
     consent::{resuming, scan, screening},
     identity::guardian::limits,
     ids::Id,
@@ -44,7 +44,9 @@ vocabulary! {
         Erasure = "erasure",
         /// A legal hold ends, so it no longer keeps the records from erasure.
         Hold = "hold",
-        /// The account that is kept is recorded as dead, so nobody can use either account.
+        /// The patient's death is recorded, so a copy can only go to a representative.
+        Death = "death",
+        /// The account that is kept is recorded or reported as dead, so nobody can use either account.
         KeptIsDead = "keptIsDead",
         /// The duplicate's denials then apply to the account that is kept, also to its guardians.
         Denials = "denials",
@@ -91,10 +93,13 @@ fn is_objected(
             closing::is_link_objected(context, kept, duplicate)
         }
         (ApprovalKind::Guardian, Some(ward), Some(guardian)) => {
-            for duplicate in account::duplicates(context, ward)? {
-                let matter = Matter::new(request.kind, Some(&duplicate), guardian.as_str());
-                if matter.find(context)?.is_some_and(|earlier| earlier.objected.is_some()) {
-                    return Ok(true);
+            let guardians = account::with_duplicates(context, guardian)?;
+            for ward in account::with_duplicates(context, ward)? {
+                for guardian in &guardians {
+                    let matter = Matter::new(request.kind, Some(&ward), guardian.as_str());
+                    if matter.find(context)?.is_some_and(|earlier| earlier.objected.is_some()) {
+                        return Ok(true);
+                    }
                 }
             }
             Ok(false)
@@ -126,7 +131,9 @@ fn of_patient(
             let are_two =
                 was_guardian(context, patient, kept)? || was_guardian(context, kept, patient)?;
             all.push((OverrideKind::TwoPeople, usize::from(are_two)));
-            let is_dead = account::state(context, kept)? == AccountState::Deceased;
+            let report = Matter::new(ApprovalKind::Death, Some(kept), "").find(context)?;
+            let is_dead = account::state(context, kept)? == AccountState::Deceased
+                || report.is_some_and(|it| it.kind == ApprovalKind::Death && !it.status.is_over());
             all.push((OverrideKind::KeptIsDead, usize::from(is_dead)));
             let grants = scan::all_grants(context, patient)?;
             let denials = grants.iter().filter(|grant| grant.effect == Effect::Deny);
@@ -151,7 +158,12 @@ fn of_patient(
                 let is_named = named.contains(&record.id);
                 record.hidden && (is_named || named.is_empty() && record.author != record.owner)
             });
-            vec![(OverrideKind::HiddenRecords, records.len())]
+            let is_for_the_dead = request.kind == ApprovalKind::SubjectAccess
+                && account::state(context, patient)? == AccountState::Deceased;
+            vec![
+                (OverrideKind::Death, usize::from(is_for_the_dead)),
+                (OverrideKind::HiddenRecords, records.len()),
+            ]
         }
         (ApprovalKind::Withdrawal, _) => {
             let record: Option<Record> = context.get(&keys::record(&terms(request)?))?;
@@ -159,21 +171,14 @@ fn of_patient(
             let is_kept = kept.is_some_and(|kept| kept.applies());
             vec![(OverrideKind::Retention, usize::from(is_kept))]
         }
-        (ApprovalKind::Hold, _) => vec![(OverrideKind::Erasure, count_parts(context, request)?)],
+        (ApprovalKind::Hold, _) => {
+            vec![(OverrideKind::Erasure, Matter::of(request).count_parts(context)?)]
+        }
         (ApprovalKind::ReleaseHold, _) => {
-            vec![(OverrideKind::Hold, count_parts(context, request)?)]
+            vec![(OverrideKind::Hold, Matter::of(request).count_parts(context)?)]
         }
         _ => Vec::new(),
     })
-}
-
-fn count_parts(
-    context: &mut Context<'_>,
-    request: &ApprovalRequest,
-) -> Result<usize, ContractError> {
-    let patient = approval::scope(request.patient.as_ref());
-    let id = approval::key_id(&request.id);
-    Ok(page::whole(context, "approvalpart", &[patient.as_str(), id.as_str()])?.len())
 }
 
 fn of_closure(

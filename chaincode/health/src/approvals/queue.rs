@@ -4,7 +4,9 @@ use carecord_chaincode::{Context, ContractError, json_object};
 
 use super::overrides::{self, Override};
 use crate::{
-    approval::{self, ApprovalKind, ApprovalRequest, ApprovalStatus, SecondParty, signatures},
+    approval::{
+        self, ApprovalKind, ApprovalRequest, ApprovalStatus, Matter, SecondParty, signatures,
+    },
     audit, error,
     homes::placement,
     identity::{Power, guardian, recovery},
@@ -104,7 +106,10 @@ impl Viewer {
         let mut wards = Vec::new();
         if person.role == Role::Patient {
             for guardianship in guardian::usable_by(context, &person.id)? {
-                if guardianship.powers.contains(&Power::Consent) {
+                // A contested guardian could otherwise stop every successor.
+                let ward = Some(&guardianship.patient);
+                let contest = Matter::new(ApprovalKind::ContestGuardian, ward, person.id.as_str());
+                if guardianship.powers.contains(&Power::Consent) && !contest.is_waiting(context)? {
                     wards.push(guardianship.patient);
                 }
             }

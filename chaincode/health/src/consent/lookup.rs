@@ -15,7 +15,7 @@ use crate::homes::placement;
 use crate::ids::Id;
 use crate::model::{Record, RecordStatus, Subject};
 use crate::vocabulary::{Effect, Purpose, Role, Verb};
-use crate::{error, page, state_keys, status};
+use crate::{account, error, page, state_keys, status};
 
 /// Most grants that a patient can have for one grantee at a time; those that have ended make way.
 pub const GRANTS_PER_GRANTEE_MAX: usize = 1000;
@@ -123,7 +123,29 @@ pub(crate) fn grants_for(
         grants.extend(grants_to(context, patient, &grantee.tag())?);
     }
     grants.extend(denials_of_parent(context, patient, reader)?);
+    if reader.role == Role::Patient && reader.id != *patient {
+        grants.extend(denials_to_duplicates(context, patient, &reader.id)?);
+    }
     Ok(grants)
+}
+
+/// A denial is meant for a person, so it follows them to the account that theirs was linked to. A permit does not.
+fn denials_to_duplicates(
+    context: &mut Context<'_>,
+    patient: &Id,
+    reader: &Id,
+) -> Result<Vec<Grant>, ContractError> {
+    let mut denials = Vec::new();
+    for duplicate in account::duplicates(context, reader)? {
+        let grantee = Grantee::Subject { subject: duplicate };
+        for grant in grants_to(context, patient, &grantee.tag())? {
+            if grant.effect == Effect::Deny {
+                denials
+                    .push(Grant { grantee: Grantee::Subject { subject: reader.clone() }, ..grant });
+            }
+        }
+    }
+    Ok(denials)
 }
 
 /// In a circle: what the patient denies a reader on the main channel, as denials to that person.

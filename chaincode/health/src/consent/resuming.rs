@@ -3,6 +3,7 @@
 use carecord_chaincode::{Context, ContractError};
 
 use crate::{
+    account,
     audit::{self, Step},
     closure::{AccountLinks, Closure},
     consent::{
@@ -14,8 +15,8 @@ use crate::{
     error,
     ids::Id,
     model::Subject,
-    policy, status,
-    vocabulary::Effect,
+    person, policy, status,
+    vocabulary::{Effect, Role},
 };
 
 /// Lifts the denial of an earlier ending, if `grant` is such a permit. The grants that the ending revoked stay revoked.
@@ -35,17 +36,20 @@ pub(crate) fn resume(
         check_may_lift(context, &denial)?;
     }
     carry_out_parents(context, patient, subject, earlier)?;
-    if !earlier.iter().any(|it| it.effect == Effect::Deny && it.revoked.is_none()) {
-        return Ok(());
+    let mut accounts = Vec::new();
+    if earlier.iter().any(|it| it.effect == Effect::Deny && it.revoked.is_none()) {
+        accounts.push(subject.clone());
     }
-    match denial(context, &patient.id, subject)? {
-        Some(found) => {
-            check_may_lift(context, &found.1)?;
-            audit::step(context, Step::LiftBlock, subject, &patient.id)?;
-            passed::end(context, actor, patient, found)
-        }
-        None => Ok(()),
+    if person::stored(context, subject)?.is_some_and(|grantee| grantee.role == Role::Patient) {
+        accounts.extend(account::duplicates(context, subject)?);
     }
+    for blocked in &accounts {
+        let Some(found) = denial(context, &patient.id, blocked)? else { continue };
+        check_may_lift(context, &found.1)?;
+        audit::step(context, Step::LiftBlock, blocked, &patient.id)?;
+        passed::end(context, actor, patient, found)?;
+    }
+    Ok(())
 }
 
 /// A guardian's permit does not lift the patient's own ending. Only hers has no end: a guardian's lasts as long as the guardianship.
@@ -105,20 +109,24 @@ pub(super) fn is_shut_out(
     Ok(status::of_parent(context, |parent| denial(parent, patient, subject))?.flatten().is_some())
 }
 
-/// Like [`is_shut_out`], but a linked duplicate's ending counts too. It adds nothing to the read set unless the person's access was
-/// ever ended, or the account has a duplicate.
+/// Like [`is_shut_out`] for a guardian, but the linked accounts of both people count too. It adds nothing to the read set unless the
+/// guardian's access was ever ended, or one of the two has a duplicate.
 pub(crate) fn is_blocked(
     context: &mut Context<'_>,
     patient: &Id,
-    subject: &Id,
+    guardian: &Id,
 ) -> Result<bool, ContractError> {
-    let key = keys::access_end(patient, subject);
-    let was_ended = context.peek::<AccessEnd>(&key)?.is_some()
-        || status::of_parent(context, |parent| parent.bytes(&key))?.flatten().is_some();
-    if was_ended && is_shut_out(context, patient, subject)? {
-        return Ok(true);
+    for subject in account::with_duplicates(context, guardian)? {
+        let key = keys::access_end(patient, &subject);
+        let was_ended = context.peek::<AccessEnd>(&key)?.is_some()
+            || status::of_parent(context, |parent| parent.bytes(&key))?.flatten().is_some();
+        if was_ended && is_shut_out(context, patient, &subject)?
+            || !copied_endings(context, patient, &subject)?.is_empty()
+        {
+            return Ok(true);
+        }
     }
-    Ok(!copied_endings(context, patient, subject)?.is_empty())
+    Ok(false)
 }
 
 /// The denials by which duplicates had ended a person's access, as their links have copied them, while the copies are in force.

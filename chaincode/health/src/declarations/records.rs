@@ -179,7 +179,7 @@ declare! {
         roles: [Patient, Admin],
         route: Object("record", at(0, "")),
         audit: Logged,
-        errors: [ORG, PERSON, ABSENT, RETAINED, HELD],
+        errors: [ORG, PERSON, ABSENT, RETAINED, HELD, STATE],
         events: [RECORD_ERASED],
     }
 
@@ -443,7 +443,7 @@ declare! {
         roles: [Patient],
         route: Own,
         audit: Logged,
-        errors: [PERSON, ABSENT, RETAINED, HELD, LIMIT, codes::VALUE],
+        errors: [PERSON, ABSENT, RETAINED, HELD, STATE, LIMIT, codes::VALUE],
         events: [RECORDS_ERASED],
     }
 

@@ -74,6 +74,10 @@ fn erase_one(
     }
     let patient = person::find(context, &record.owner)?.ok_or_else(absent)?;
     refuse_while_kept(context, &record)?;
+    if record.owner == actor.id && withdraw::is_claimed_back(context, &record)? {
+        let reason = "a request to undo a link says that this record is another person's";
+        return Err(error::STATE.because(reason));
+    }
     for copy in derived::of(context, &record)? {
         let kept = retention::against_erasure(context, &copy)?;
         if kept.until.is_none() && kept.holds.is_empty() {
@@ -94,6 +98,7 @@ fn bury(
     record: &Record,
 ) -> Result<Tombstone, ContractError> {
     remove(context, record)?;
+    withdraw::close_request(context, record)?;
     let (status, versions) = (RecordStatus::Erased, record.version);
     let (id, owner, erased) = (record.id.clone(), patient.id.clone(), context.now());
     let tombstone = Tombstone { record: id, owner, status, versions, erased };

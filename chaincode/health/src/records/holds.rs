@@ -229,7 +229,9 @@ pub(super) fn follow_records(
         }
         former.remove_parts(context, &moving)?;
         let successor = matter_about(request.kind, to, &order_of(&request)?, &request.proposer);
-        if !successor.is_waiting(context)? {
+        if successor.is_waiting(context)? {
+            successor.renew(context)?;
+        } else {
             successor.open_like(context, request)?;
         }
         for record in &moving {
@@ -291,7 +293,9 @@ fn add_to_request(
     (record, hold): (&Record, &LegalHold),
     approver: Option<MspId>,
 ) -> Result<(), ContractError> {
-    if !request.is_waiting(context)? {
+    if request.is_waiting(context)? {
+        request.renew(context)?;
+    } else {
         let offices = hold.by.iter().chain([&record.home]).map(office_id);
         let draft = Draft::new(&hold.order, SecondParty::OtherOrganisation, NO_END);
         request.open(context, Draft { approver, ..draft.shown_to(offices) })?;

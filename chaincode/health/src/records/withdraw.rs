@@ -10,6 +10,7 @@ use crate::{
     approval::{ApprovalKind, Draft, Matter, SecondParty},
     audit::{self, Step},
     claims::header::queue_misfiled,
+    closure,
     common_events::RECORD_RETRACTED,
     consent::lookup,
     error,
@@ -73,6 +74,27 @@ pub(super) fn is_requested(
     record: &Record,
 ) -> Result<bool, ContractError> {
     matter(record).is_waiting(context)
+}
+
+/// Whether the record came from a duplicate, and the undoing of that link waits for its second signature.
+pub(super) fn is_claimed_back(
+    context: &mut Context<'_>,
+    record: &Record,
+) -> Result<bool, ContractError> {
+    match closure::former_owner(context, &record.owner, &record.id)? {
+        Some(duplicate) => {
+            Matter::new(ApprovalKind::Unlink, Some(&duplicate), "").is_waiting(context)
+        }
+        None => Ok(false),
+    }
+}
+
+/// Removes the request to withdraw a record that is erased.
+pub(super) fn close_request(
+    context: &mut Context<'_>,
+    record: &Record,
+) -> Result<(), ContractError> {
+    matter(record).close(context)
 }
 
 /// A request to withdraw a record is about the account that has the record, so it changes accounts with it.

@@ -15,6 +15,8 @@ use crate::{
     town::{Person, Town, add_record, appoint, grant_to, opens, random_id},
 };
 
+mod links;
+
 const DAY: i64 = 86_400;
 
 /// Leaves the state as 0.4.0 would have stored it.
@@ -286,23 +288,6 @@ fn a_guardian_takes_over_the_screening_but_not_of_hidden_records() {
 }
 
 #[test]
-fn the_kept_account_lists_and_revokes_what_a_duplicate_permits_for_payment() {
-    let mut town = Town::new();
-    people!(town: patient, insurer);
-    let ([officer, _], kept) = (officers(&mut town), twin(&mut town));
-    let permit = grant_to(&mut town, &patient, &insurer.id, "HPAYMT");
-    let _: Value = town.ok(&officer.identity, &["office:Close", &terms(&patient, Some(&kept))]);
-    let other = town.admin_b.clone();
-    assert_eq!(on_only(&mut town, &other, "Get")["overrides"][0]["kind"], "key");
-    on_only(&mut town, &other, "Sign");
-    let first: Value = town.ok(&kept.identity, &["consent:ListMine", "", "10"]);
-    let next = ["consent:ListMine", first["next"].as_str().unwrap(), "10"];
-    assert_eq!(town.ok::<Value>(&kept.identity, &next)["items"][0]["id"], permit);
-    town.ok::<()>(&kept.identity, &["consent:Revoke", &permit]);
-    assert_eq!(town.ok::<Value>(&kept.identity, &next)["items"], json!([]));
-}
-
-#[test]
 fn what_an_earlier_release_proposed_can_still_be_approved() {
     let mut town = Town::new();
     people!(town: patient, other_patient, author, auditor);
@@ -382,43 +367,6 @@ fn overrides_of_only(town: &mut Town, who: &TestIdentity) -> Vec<Value> {
 }
 
 #[test]
-fn a_link_leaves_disclosures_lapsed_and_an_order_keeps_its_secrecy() {
-    let mut town = Town::new();
-    people!(town: patient, author);
-    let [one, two] = officers(&mut town);
-    let kept = twin(&mut town);
-    let record = add_record(&mut town, &author, &kept.id);
-    let order = |person: &Person, records: &[&String]| {
-        json!({"patient": person.id, "ground": "court-order", "reason": "a".repeat(64), "records": records})
-            .to_string()
-    };
-    let until = town.ledger.now + 30 * DAY;
-    for person in [&patient, &kept] {
-        let call = ["office:Sign", &order(person, &[])];
-        with_notice(&mut town, &one.identity, &call, &json!({"secretUntil": until}));
-    }
-    let longer = json!({"secretUntil": until + DAY}).to_string();
-    town.ledger.transient.insert("notice".to_owned(), longer.into());
-    town.refused(&two.identity, &["office:Sign", &order(&kept, &[])], "CR-CC-050");
-    town.ledger.transient.clear();
-
-    for signer in [&one.identity, &town.admin_b.clone()] {
-        let _: Value = town.ok(signer, &["office:Close", &terms(&patient, Some(&kept))]);
-    }
-    let listed = queue(&mut town, &two.identity);
-    let statuses = Vec::from_iter(listed.iter().map(|entry| entry["request"]["status"].clone()));
-    assert_eq!(statuses, ["lapsed", "lapsed"]);
-    for entry in &listed {
-        let [id, patient] =
-            ["id", "patient"].map(|field| entry["request"][field].as_str().unwrap());
-        let _: Value = town.ok(&one.identity, &["approvals:Cancel", id, patient]);
-    }
-    let _: Value = town.ok(&one.identity, &["office:Sign", &order(&kept, &[&record])]);
-    assert_eq!(on_only(&mut town, &two.identity, "Get")["request"]["secretUntil"], until);
-    assert!(queue(&mut town, &kept.identity).is_empty());
-}
-
-#[test]
 fn a_contest_is_remembered_however_the_guardianship_ends() {
     for is_declined in [false, true] {
         let mut town = Town::new();
@@ -436,21 +384,6 @@ fn a_contest_is_remembered_however_the_guardianship_ends() {
 }
 
 #[test]
-fn signers_of_a_link_see_a_guardianship_between_the_accounts_and_an_objection_to_its_reverse() {
-    let mut town = Town::new();
-    people!(town: patient);
-    let [officer, _] = officers(&mut town);
-    let mother = twin(&mut town);
-    appoint(&mut town, &mother, &patient);
-    let _: Value = town.ok(&officer.identity, &["office:Close", &terms(&patient, Some(&mother))]);
-    on_only(&mut town, &mother.identity, "Object");
-    on_only(&mut town, &officer.identity, "Cancel");
-    let _: Value = town.ok(&officer.identity, &["office:Close", &terms(&mother, Some(&patient))]);
-    let other = town.admin_b.clone();
-    assert_eq!(overrides_of_only(&mut town, &other), ["objection", "key", "wards", "twoPeople"]);
-}
-
-#[test]
 fn only_the_organisation_that_was_asked_can_sign_until_it_leaves() {
     let mut town = Town::new();
     people!(town: patient, other_patient);
@@ -461,51 +394,6 @@ fn only_the_organisation_that_was_asked_can_sign_until_it_leaves() {
     town.refused(&insurer, &approve, "CR-CC-023");
     town.ledger.removed.insert("HospitalBMSP".to_owned());
     let _: Value = town.ok(&insurer, &approve);
-}
-
-/// For each request in a queue: its patient, and how many records it is about.
-fn holds_in_queue(town: &mut Town, who: &TestIdentity) -> Vec<(String, u64)> {
-    let mut found = Vec::new();
-    for entry in queue(town, who) {
-        let [id, patient] =
-            ["id", "patient"].map(|field| entry["request"][field].as_str().unwrap());
-        let shown: Value = town.ok(who, &["approvals:Get", id, patient]);
-        found.push((patient.to_owned(), shown["overrides"][0]["count"].as_u64().unwrap()));
-    }
-    found.sort();
-    found
-}
-
-#[test]
-fn a_hold_request_names_the_account_that_has_its_records_after_a_link_and_its_undoing() {
-    let mut town = Town::new();
-    people!(town: patient, author);
-    let [officer, _] = officers(&mut town);
-    let kept = twin(&mut town);
-    let [own, other] = [town.admin_a.clone(), town.admin_b.clone()];
-    let order = "a".repeat(64);
-    let of_duplicate = add_record(&mut town, &author, &patient.id);
-    let of_kept = add_record(&mut town, &author, &kept.id);
-    let _: Value = town.ok(&own, &["records:Hold", &of_duplicate, &order]);
-    link(&mut town, &officer, &patient, &kept);
-    assert_eq!(holds_in_queue(&mut town, &other), [(kept.id.clone(), 1)]);
-    let _: Value = town.ok(&own, &["records:Hold", &of_kept, &order]);
-    on_only(&mut town, &other, "Sign");
-
-    for record in [&of_duplicate, &of_kept] {
-        let _: Value = town.ok(&own, &["records:ReleaseHold", record, &order]);
-    }
-    assert_eq!(overrides_of_only(&mut town, &other), ["hold"]);
-    for signer in [&officer.identity, &other] {
-        let _: Value = town.ok(signer, &["office:Reopen", &patient.id]);
-    }
-    let mut expected = [(patient.id.clone(), 1), (kept.id.clone(), 1)];
-    expected.sort();
-    assert_eq!(holds_in_queue(&mut town, &other), expected);
-    let id = for_only(&mut town, &kept.identity, "Get").remove(1);
-    let _: Value = town.ok(&other, &["approvals:Sign", &id, &kept.id]);
-    let _: Value = town.ok(&kept.identity, &["records:Erase", &of_kept]);
-    town.refused(&patient.identity, &["records:Erase", &of_duplicate], "CR-CC-053");
 }
 
 #[test]
@@ -550,32 +438,6 @@ fn a_ward_sees_that_her_contest_was_declined_until_she_removes_it() {
     assert!(queue(&mut town, &patient.identity).is_empty());
 }
 
-fn link(town: &mut Town, officer: &Person, duplicate: &Person, kept: &Person) {
-    for signer in [&officer.identity, &town.admin_b.clone()] {
-        let _: Value = town.ok(signer, &["office:Close", &terms(duplicate, Some(kept))]);
-    }
-}
-
-#[test]
-fn a_duplicates_block_stops_the_kept_accounts_guardian_until_it_is_lifted() {
-    let mut town = Town::new();
-    people!(town: patient, other_patient);
-    let [officer, _] = officers(&mut town);
-    let kept = twin(&mut town);
-    let diary = add_record(&mut town, &kept, &kept.id);
-    appoint(&mut town, &other_patient, &kept);
-    let _: Value = town.ok(&patient.identity, &["consent:EndAccess", &other_patient.id]);
-    link(&mut town, &officer, &patient, &kept);
-    let log = json!({"function": "audit:ListMine", "args": ["", "10"]}).to_string();
-    town.refused(&other_patient.identity, &["identity:ActFor", &kept.id, &log], "CR-CC-029");
-
-    let lift = ["approvals:LiftBlock", &kept.id, &other_patient.id];
-    let [own, other] = [town.admin_a.clone(), town.admin_b.clone()];
-    with_notice(&mut town, &own, &lift, &json!({"waits": false}));
-    assert_eq!(town.ok::<String>(&other, &lift), "done");
-    assert!(opens(&mut town, &other_patient, &diary, "PATRQT"));
-}
-
 #[test]
 fn an_objection_counts_while_the_proposer_is_suspended() {
     let mut town = Town::new();
@@ -590,47 +452,57 @@ fn an_objection_counts_while_the_proposer_is_suspended() {
 }
 
 #[test]
-fn a_waiting_withdrawal_follows_its_record_and_keeps_it_from_the_patients_copy() {
+fn a_contested_guardian_cannot_stop_a_successor() {
     let mut town = Town::new();
-    people!(town: patient, author);
-    let [one, two] = officers(&mut town);
-    let kept = twin(&mut town);
-    let misfiled = add_record(&mut town, &author, &patient.id);
-    town.ok::<()>(&author.identity, &["records:RequestWithdrawal", &misfiled]);
-    link(&mut town, &one, &patient, &kept);
-    let sign = for_only(&mut town, &two.identity, "Sign");
-    assert_eq!(sign[2], kept.id);
-
-    let copy = json!({"patient": kept.id, "ground": "subject-access", "reason": "a".repeat(64), "records": []});
-    let _: Value = town.ok(&one.identity, &["office:Sign", &copy.to_string()]);
-    let request: Value = town.ok(&two.identity, &["office:Sign", &copy.to_string()]);
-    let open = ["office:Open", &misfiled, request["id"].as_str().unwrap()];
-    town.refused(&two.identity, &open, "CR-CC-050");
-    let _: Value = town.ok(&two.identity, &[&sign[0], &sign[1], &sign[2]]);
-    assert!(!opens(&mut town, &kept, &misfiled, "PATRQT"));
+    people!(town: patient, other_patient);
+    let successor = twin(&mut town);
+    appoint(&mut town, &other_patient, &patient);
+    let proposed = propose_guardian(&mut town, &patient, &successor);
+    town.ok::<()>(&patient.identity, &["approvals:ContestGuardian", &other_patient.id]);
+    let object = ["approvals:Object", &proposed, &patient.id];
+    town.refused(&other_patient.identity, &object, "CR-CC-030");
 }
 
 #[test]
-fn signers_see_a_duplicates_proposed_guardian_and_then_its_objection() {
+fn a_request_about_a_hold_gets_a_new_id_with_each_record() {
     let mut town = Town::new();
-    people!(town: patient, other_patient);
-    let [officer, _] = officers(&mut town);
-    let kept = twin(&mut town);
-    let other = town.admin_b.clone();
-    let objected = propose_guardian(&mut town, &patient, &other_patient);
-    town.ok::<()>(&patient.identity, &["approvals:Object", &objected]);
-    let second_guardian = twin(&mut town);
-    propose_guardian(&mut town, &patient, &second_guardian);
+    people!(town: patient, author);
+    let [own, other] = [town.admin_a.clone(), town.admin_b.clone()];
+    let order = "a".repeat(64);
+    let records = [(); 2].map(|()| add_record(&mut town, &author, &patient.id));
+    for function in ["records:Hold", "records:ReleaseHold"] {
+        let _: Value = town.ok(&own, &[function, &records[0], &order]);
+        let reviewed = for_only(&mut town, &other, "Sign");
+        let _: Value = town.ok(&own, &[function, &records[1], &order]);
+        town.refused(&other, &[&reviewed[0], &reviewed[1], &reviewed[2]], "CR-CC-030");
+        assert_eq!(on_only(&mut town, &other, "Sign"), "done");
+    }
+}
 
-    let _: Value = town.ok(&officer.identity, &["office:Close", &terms(&patient, Some(&kept))]);
-    let listed = queue(&mut town, &other);
-    let link = listed.iter().find(|entry| entry["request"]["kind"] == "link").unwrap();
-    let id = link["request"]["id"].as_str().unwrap();
-    let shown: Value = town.ok(&other, &["approvals:Get", id, &patient.id]);
-    assert_eq!(shown["overrides"][1], json!({"kind": "guardianships", "count": 1}));
-    let _: Value = town.ok(&other, &["approvals:Sign", id, &patient.id]);
+#[test]
+fn an_erasure_ends_the_request_to_withdraw_the_record() {
+    let mut town = Town::new();
+    people!(town: patient, author);
+    let record = add_record(&mut town, &author, &patient.id);
+    town.ok::<()>(&author.identity, &["records:RequestWithdrawal", &record]);
+    assert_eq!(queue(&mut town, &author.identity).len(), 1);
+    let _: Value = town.ok(&patient.identity, &["records:Erase", &record]);
+    assert!(queue(&mut town, &author.identity).is_empty());
+}
 
-    let again = propose_guardian(&mut town, &kept, &other_patient);
-    let shown: Value = town.ok(&other, &["approvals:Get", &again, &kept.id]);
-    assert_eq!(shown["overrides"][0]["kind"], "objection");
+#[test]
+fn the_signer_of_a_patients_copy_learns_of_her_death() {
+    let mut town = Town::new();
+    people!(town: patient);
+    let [one, two] = officers(&mut town);
+    for officer in [&one, &two] {
+        let _: Value = town.ok(&officer.identity, &["office:Close", &terms(&patient, None)]);
+    }
+    let _: Value = town.ok(&one.identity, &["office:Sign", &copy_for(&patient)]);
+    assert_eq!(overrides_of_only(&mut town, &two.identity), ["death"]);
+}
+
+fn copy_for(patient: &Person) -> String {
+    json!({"patient": patient.id, "ground": "subject-access", "reason": "a".repeat(64), "records": []})
+        .to_string()
 }

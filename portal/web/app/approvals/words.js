@@ -66,7 +66,8 @@ export function overridden({ kind, count }) {
     records: t("Records that change accounts: {count}.", { count }),
     hiddenRecords: t("Hidden records that are opened: {count}.", { count }),
     retention: t("A record that is retained or under a legal hold is closed to the patient."),
-    keptIsDead: t("The account that is kept is recorded as dead, so nobody can use either account."),
+    death: t("The patient's death is recorded. Check who may receive the copy."),
+    keptIsDead: t("The account that is kept is recorded or reported as dead, so nobody can use either account."),
     denials: t("Blocks that then apply to the kept account, also to its guardians: {count}.", { count }),
     twoPeople: t("One account is or was the other's guardian, so these are probably two people."),
     wards: t("This person's guardianships for others end, with the access that they gave: at least {count}.", {

@@ -109,10 +109,7 @@ async fn with_overrides(me: &Acting, request: &ApprovalRequest) -> Outcome<Queue
 /// The attachment. Where the caller cannot read it, a warning says so.
 async fn evidence(me: &Acting, request: &ApprovalRequest) -> Evidence {
     let is_patient = me.user.role.as_deref() == Some(Role::Patient.as_str());
-    let is_own_guardianship =
-        matches!(request.kind, ApprovalKind::Guardian | ApprovalKind::LiftBlock)
-            && request.audience.contains(me.own_id());
-    if (is_patient && !is_own_guardianship) || request.status.is_over() {
+    if (is_patient && !request.is_guardianship_of(me.own_id())) || request.status.is_over() {
         return Evidence::default();
     }
     match me.ask(async |person| person.evidence_of(request).await).await {

@@ -2306,7 +2306,7 @@ export type Override = {
   count: number;
   kind: OverrideKind;
 };
-export type OverrideKind = "objection" | "blockStays" | "block" | "screening" | "key" | "permits" | "guardianships" | "records" | "hiddenRecords" | "retention" | "erasure" | "hold" | "keptIsDead" | "denials" | "twoPeople" | "wards";
+export type OverrideKind = "objection" | "blockStays" | "block" | "screening" | "key" | "permits" | "guardianships" | "records" | "hiddenRecords" | "retention" | "erasure" | "hold" | "death" | "keptIsDead" | "denials" | "twoPeople" | "wards";
 export type Part = {
   numbers: string;
   org: string;

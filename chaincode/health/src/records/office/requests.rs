@@ -100,8 +100,11 @@ pub(crate) fn open(
             error::STATE.because("a withdrawn record opens only for a court order that names it")
         );
     }
-    if terms.ground == Ground::SubjectAccess && withdraw::is_requested(context, &record)? {
-        let reason = "a request says that this record is another person's: sign or cancel its withdrawal first";
+    if terms.ground == Ground::SubjectAccess
+        && (withdraw::is_requested(context, &record)?
+            || withdraw::is_claimed_back(context, &record)?)
+    {
+        let reason = "a request says that this record is another person's: sign or cancel its withdrawal, or the undoing of its link, first";
         return Err(error::STATE.because(reason));
     }
     if terms.ground == Ground::Correction {

@@ -21,7 +21,7 @@ pub(crate) fn twin(town: &mut Town) -> Person {
     register(&mut town.ledger, &town.admin_a, "patient", KeyKind::P256)
 }
 
-fn link(town: &mut Town, officer: &Person, duplicate: &Person, kept: &Person) -> String {
+pub(crate) fn link(town: &mut Town, officer: &Person, duplicate: &Person, kept: &Person) -> String {
     let close = ["office:Close", &terms(duplicate, Some(kept))];
     assert_eq!(town.ok::<String>(&officer.identity, &close), "proposed");
     town.ok(&town.admin_b.clone(), &close)

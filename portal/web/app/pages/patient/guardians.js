@@ -24,7 +24,7 @@ export async function guardiansPanel(me) {
       rows(guardians, (guardian) => guardianRow(me, guardian), ""),
       faint(
         t(
-          "A guardian can read your records that are not hidden, and act for you. If you contest a guardianship, a registrar decides. Until then, you can hide records.",
+          "A guardian can read your records that are not hidden, and act for you. If you contest a guardianship, a registrar decides. Until then, you can hide records. A guardian who may read your log sees the contest there.",
         ),
       ),
     )

@@ -115,7 +115,7 @@ pub(super) async fn records(me: &Acting, step: OfPatient) -> Outcome<()> {
         "filed",
         &Vec::from_iter(all.iter().map(row)),
         columns,
-        "this hospital has written no record for the patient",
+        "this hospital has no record of the patient. Erased ones are not listed",
     );
     Ok(())
 }

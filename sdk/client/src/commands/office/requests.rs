@@ -133,7 +133,8 @@ impl Stated {
             );
             return Err(Failure::new(Code::Argument, cause).hint("leave it out"));
         }
-        if all.is_empty() {
+        // The patient's copy also has her audit log.
+        if all.is_empty() && ground != Ground::SubjectAccess {
             let failure = Failure::missing(
                 Missing::Candidate,
                 "your hospital wrote none of this patient's records",

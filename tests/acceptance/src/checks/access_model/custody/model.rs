@@ -247,6 +247,15 @@ impl Model {
         self.accounts[KEPT].place == self.accounts[DUPLICATE].place
     }
 
+    /// Whether a record came with the link, whose undoing waits on the record's channel.
+    pub(super) fn is_claimed_back(&self, record: &Record) -> bool {
+        let duplicate = &self.accounts[DUPLICATE];
+        record.is_from_duplicate
+            && duplicate.is_closed
+            && duplicate.is_proposed()
+            && self.are_together()
+    }
+
     pub(super) fn may_read(&self, who: Who, number: usize) -> bool {
         let Some(record) = self.records.get(number) else { return false };
         match who {
@@ -289,7 +298,9 @@ impl Model {
             }
             OnRecord::Hide | OnRecord::Unhide => is_owner,
             OnRecord::Retract => is_owner && !record.is_from_duplicate,
-            OnRecord::Erase => is_owner && is_free && !record.is_retained(),
+            OnRecord::Erase => {
+                is_owner && is_free && !record.is_retained() && !self.is_claimed_back(record)
+            }
             OnRecord::Withdraw => {
                 let is_second = matches!(by, Who::Officer(_, 1)) && record.is_withdrawal_asked;
                 is_second || (is_free && !record.is_retained())

@@ -133,9 +133,11 @@ impl History<'_> {
                 &self.records[number].id,
             )
         });
-        // A wrong match is in no package for the patient, and neither is a record whose withdrawal waits.
+        // A wrong match is in no package for the patient, and neither is a record whose withdrawal or return waits.
         let record = &self.model.records[number];
-        let is_misfiled = record.status == Status::Withdrawn || record.is_withdrawal_asked;
+        let is_misfiled = record.status == Status::Withdrawn
+            || record.is_withdrawal_asked
+            || self.model.is_claimed_back(record);
         let is_allowed = self.ground == "court-order" || !is_misfiled;
         let Some(versions) =
             expect(is_allowed, &format!("the disclosure of record {number}"), opened.await)?
