@@ -62,20 +62,9 @@ test("a baby's age is in days, and then in months", () => {
   for (const born of ["1961", "2027-01-02", "1961-13-45"]) assert.equal(ageOn(born, "2027-01-01"), undefined);
 });
 
-test("a coded dose is left out only if it repeats the prescriber's text", () => {
-  assert.equal(shortDose("1 tablet daily (recorded as 1 TAB once a day), route: Oral"), "1 tablet daily · Oral");
-  assert.equal(shortDose("500mg twice daily (recorded as twice a day)"), "500mg twice daily");
-  for (const dose of [
-    "15 mg weekly (recorded as 15 mg once a day)",
-    "0.5 mg daily (recorded as 5 mg once a day)",
-    "5 mg daily (recorded as 5 mL once a day)",
-    "1 tablet daily (recorded as 20 mg once a day)",
-    "1 tablet every other day (recorded as 1 tablet once a day)",
-    "1 tablet daily as needed (recorded as 1 tablet once a day)",
-    "1 tablet daily (recorded as 1 tablet once a day as needed)",
-    "As directed (recorded as twice a day)",
-  ])
-    assert.equal(shortDose(dose), dose);
+test("a short dose keeps the coded dose beside the prescriber's text", () => {
+  const dose = "15 mg weekly (recorded as 15 mg once a day)";
+  assert.equal(shortDose(`${dose}, route: Oral`), `${dose} · Oral`);
 });
 
 test("a list from a peer that lacks a new record or version does not settle a chart", () => {

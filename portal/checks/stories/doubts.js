@@ -10,13 +10,22 @@ const timed = (name, repeat) => ({
   dosageInstruction: [{ timing: { repeat: { frequency: 1, period: 1, periodUnit: "d", ...repeat } } }],
 });
 
+const warfarin = (status, authoredOn) => ({
+  ...prescription("", "Once daily", status),
+  medicationCodeableConcept: {
+    text: "Warfarin 5 mg",
+    coding: [{ system: "http://www.nlm.nih.gov/research/umls/rxnorm", code: "855332" }],
+  },
+  authoredOn,
+});
+
 export async function doubts(stage) {
   const patient = await stage.visitor(undefined, { timezoneId: "Europe/London" });
   await signUp(patient, "+447700900777", { name: stage.secret("Doubting Sample"), stays: true });
   const [owner, doctor] = [{ id: await numberOf(patient) }, await userOf(stage, "doctor-a")];
   const add = (...resources) => store(doctor, owner, bundle(...resources), { title: "Visit" });
   const first = await add(
-    prescription("Warfarin 5 mg", "Once daily"),
+    warfarin("active", "2026-01-12"),
     prescription("Digoxin 0.125 mg", "At night", "on-hold"),
     timed("Doxycycline 100 mg", { boundsPeriod: { start: "2022-01-01", end: "2022-01-08" } }),
     timed("Methotrexate 15 mg", { dayOfWeek: ["mon"] }),
@@ -30,10 +39,7 @@ export async function doubts(stage) {
     { ...result("Haemoglobin", "2026-03-01T01:00:00+09:00", 0), valueQuantity: { value: 7, unit: "g/dL" } },
     note("2026-03-01", PDF, "application/pdf"),
   );
-  await add(condition("Depressive episode"), {
-    ...prescription("Warfarin 5 mg", "Once daily", "stopped"),
-    authoredOn: "2026-05-01",
-  });
+  await add(condition("Depressive episode"), warfarin("stopped", "2026-05-01"));
   await marks(patient);
   await patient.page.reload();
   await marks(await patient.settled());
@@ -54,14 +60,14 @@ async function marks(patient) {
   const rows = await patient.page.locator("section", { hasText: "Current medications" }).locator("li").allInnerTexts();
   const of = (name) => rows.find((it) => it.startsWith(name));
   assert.match(of("Warfarin"), /Records disagree.*stopped/s);
-  assert.match(of("Doxycycline"), /End date has passed/);
-  assert.match(of("Azithromycin"), /End date has passed/);
-  assert.match(of("Co-trimoxazole"), /Records disagree.*Trimethoprim/s);
+  assert.deepEqual([of("Doxycycline"), of("Azithromycin")], [undefined, undefined]);
+  assert.match(of("Co-trimoxazole"), /Records disagree/);
   assert.match(of("Co-codamol"), /Only proposed/);
   assert.match(of("Methotrexate"), /once on these days only.*Monday/i);
   assert.equal(of("Metformin"), undefined);
   assert.deepEqual(rows.filter((it) => it.includes("Request a refill")).sort(), [of("Atenolol"), of("Methotrexate")]);
-  await patient.sees(/Co-codamol.*Codeine/);
+  await patient.sees("A current medicine matches a recorded allergy", "a later entry says that it was stopped");
+  await patient.misses(/Entries to compare|Trimethoprim|doctor now/);
   await patient.click("Results");
   await patient.unfold("Haemoglobin");
   await patient.sees("Not compared with the range", "28 Feb 2026", "16:00");

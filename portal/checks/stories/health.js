@@ -43,8 +43,8 @@ export async function health(stage) {
   );
   await store(first, owner, utf8(PDF), { title: "Entlassbrief ../Müller", date: "2024-05-02", source: "letter.pdf" });
   const patient = await stage.visitor("two-hospitals");
-  const scene = { stage, patient, first, add };
-  for (const part of [results, medications, documents, hiding, exporting]) await part(scene);
+  const scene = { stage, patient, owner, first, second, add };
+  for (const part of [results, medications, documents, hiding, exporting, comparisons]) await part(scene);
 }
 
 async function results({ patient, first, add }) {
@@ -167,4 +167,12 @@ async function exporting({ stage, patient }) {
   const summary = `${(await patient.saved("Download")).buffer}`;
   assert.match(summary, /Hanna Sample.*Penicillin.*Apixaban/s);
   assert.doesNotMatch(summary, /Sertraline|Warfarin/);
+}
+
+async function comparisons({ stage, patient, owner, second, add }) {
+  await add(second, "Review", prescription("Apixaban 5 mg", "5 MG BID"));
+  const doctor = await stage.visitor("doctor-b");
+  await (await doctor.go(`#/patient/${owner.id}`)).sees("Entries to compare: 1", /Apixaban 5 mg: active, 5 MG BID/);
+  await (await patient.go("#/health/medications")).sees("5 MG BID");
+  await patient.misses(/Entries to compare|disagree|doctor now/);
 }

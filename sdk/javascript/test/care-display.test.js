@@ -65,6 +65,7 @@ async function verify(input) {
     const checks = await Promise.all((input.orders ?? []).map((it) => checkOrder(chart, it.order)));
     const sentences = [
       ...[...chart.alerts, ...chart.missing].map((it) => it.text),
+      ...(chart.comparisons ?? []).flatMap((it) => it.rows),
       ...checks.flatMap(Object.values).flat(),
     ];
     const shown = entriesOf(chart);

@@ -37,7 +37,14 @@ export const inputOf = (...contents) => ({
   })),
 });
 
-export const entriesOf = ({ patient: _patient, alerts: _alerts, missing: _missing, sources: _sources, ...topics }) =>
+export const entriesOf = ({
+  patient: _patient,
+  alerts: _alerts,
+  comparisons: _comparisons,
+  missing: _missing,
+  sources: _sources,
+  ...topics
+}) =>
   Object.values(topics)
     .flat()
     .flatMap((it) => (it.latest ? [...it.latest, ...(it.earlier ?? [])] : it));

@@ -19,7 +19,7 @@ function patientOf({ entries }) {
 }
 
 /** Everything that the chart adds to the source's own words in order to warn. */
-function warningsOf({ alerts, missing, patient: _patient, sources: _sources, ...topics }) {
+function warningsOf({ alerts, comparisons: _comparisons, missing, patient: _patient, sources: _sources, ...topics }) {
   const entries = Object.values(topics)
     .flat()
     .flatMap((it) => it.latest ?? it);

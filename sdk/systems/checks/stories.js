@@ -54,7 +54,7 @@ async function deliver(histories, ehr, pass) {
 async function verdict(get, history) {
   const reading = readingOf(await get(`Patient/${history.person.id}/$summary`));
   const sources = EHRS.map((ehr) => PASSES.flatMap((pass) => exportOf(history.deliveries, ehr, pass)));
-  return { ...history, ...judge(truthOf(history.story), reading), isAmbiguous: ambiguities(sources).length > 0 };
+  return { ...history, ...judge(truthOf(history.story), reading), ambiguities: ambiguities(sources) };
 }
 
 const described = ({ kind, item, line }) => `${kind}: ${line ?? item.names[0]}`;
@@ -79,7 +79,7 @@ function truthFigure(verdicts) {
 }
 
 function doubtsFigure(verdicts) {
-  const clear = verdicts.filter((it) => !it.isAmbiguous);
+  const clear = verdicts.filter((it) => it.ambiguities.length === 0);
   const doubted = clear.filter((it) => it.doubts.length > 0);
   const figure = `${doubted.length} of ${clear.length} histories without ambiguity have a notice`;
   expect(clear.length > verdicts.length / 2, "most histories are ambiguous");
@@ -87,6 +87,18 @@ function doubtsFigure(verdicts) {
     for (const it of doubted.slice(0, REPORTED_MAX))
       expect(false, `${figure}, such as ${it.id}: ${it.doubts.join(" ")}`);
   return `${figure} (${((100 * doubted.length) / clear.length).toFixed(1)}%)`;
+}
+
+/** A source that still asserts an allergy or a result is right to raise an alert, even if another entry takes it back. */
+function alertsFigure(verdicts) {
+  const isAsserted = (it) => it.ambiguities.some((reason) => /allergy|result/.test(reason));
+  const falseOnes = verdicts.flatMap((it) =>
+    [...it.untrueStops, ...(isAsserted(it) ? [] : it.untrueWarnings)].map((alert) => `${it.id}: ${alert}`),
+  );
+  for (const it of falseOnes.slice(0, REPORTED_MAX)) expect(false, `a false alert in ${it}`);
+  const asserted = verdicts.filter(isAsserted).flatMap((it) => it.untrueWarnings);
+  const compared = verdicts.filter((it) => it.isCompared);
+  return `${falseOnes.length} alerts are false, and ${asserted.length} rest on an entry that its source has not closed. ${compared.length} histories have a comparison`;
 }
 
 function plantedFigure(verdicts) {
@@ -109,6 +121,7 @@ await check(async () => {
   const ofGenerated = verdicts.slice(0, HISTORIES);
   return [
     truthFigure(ofGenerated),
+    alertsFigure(ofGenerated),
     doubtsFigure(ofGenerated),
     plantedFigure(verdicts.slice(HISTORIES)),
     eventsFigure(generated),

@@ -3,16 +3,19 @@
 //! ```text
 //! chart ─▶ entry ─▶ merging ─▶ corrections, timeline ─┬▶ series ─────┬▶ model ─▶ summary
 //!            ▲                                        ├▶ conflicts ──┤
-//!   status, text, subject, panels                     └▶ warnings ───┘
+//!   status, text, subject, panels, containers         └▶ open_orders ┘
 //! ```
 //!
 //! The rule is that a clinical fact is either shown or listed as missing. A field therefore counts as clinical unless
 //! [`entry`] names it as administrative. Nothing here reads a clock or the ledger, and the cost is linear in the chart.
+//! An alert rests on what a source asserts or codes prove. Anything else that may matter is a comparison, which concludes nothing.
 //! The test vectors in `vectors/` hold other implementations to the same rules.
 
 mod alert;
 mod allergens;
+mod comparison;
 mod conflicts;
+mod containers;
 mod corrections;
 mod course;
 mod decimal;
@@ -27,11 +30,11 @@ mod merging;
 pub(crate) mod model;
 mod names;
 pub(crate) mod narrative;
+mod open_orders;
 mod panels;
 mod person;
 mod prohibitions;
 mod reactions;
-mod regimen;
 mod repetitions;
 mod series;
 mod status;

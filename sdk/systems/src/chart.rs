@@ -66,6 +66,9 @@ impl Chart {
             missing: Vec::from_iter(sheets.iter().flat_map(|it| Missing::of_record(it))),
         };
         chart.add(&sheets);
+        let current = Vec::from_iter(chart.items.values().chain(&chart.registrations));
+        let loose = Missing::loose_files(&current);
+        chart.missing.extend(loose);
         let person = patient::combined(patient, &mut chart.registrations);
         chart.items.insert(person.name(), person);
         chart.origins =

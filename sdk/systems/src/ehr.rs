@@ -204,25 +204,19 @@ impl Source {
     ) -> Outcome<Option<Batches<'a>>> {
         // An export that is resumed after another way of reading would bring older data back.
         job_file.filter(|_| !matches!(self, Self::Export(..))).map_or(Ok(()), remove_if_present)?;
-        match self {
-            Self::Patients(_) => Ok(None),
+        let current = match self {
+            Self::Patients(_) => return Ok(None),
             Self::Export(server, group) => {
                 let request =
                     bulk::Request { server, group: group.as_deref(), wanted, links, job_file };
-                let current = Box::pin(request.run(export.take())).await?;
-                Ok(Some(Box::new(export.insert(current).batches(
-                    wanted,
-                    links,
-                    bulk::BATCH_BYTES,
-                )?)))
+                Box::pin(request.run(export.take())).await?
             }
             Self::Folder(folder) => {
                 directory::at_rest(folder).await?;
-                let files = directory::read(folder, links.file.as_deref())?;
-                let all = (wanted.keys().copied().collect(), files);
-                Ok(Some(Box::new(std::iter::once(Ok(all)))))
+                directory::read(folder, links.file.as_deref(), &spool_directory(job_file))?
             }
-        }
+        };
+        Ok(Some(Box::new(export.insert(current).batches(wanted, links, bulk::BATCH_BYTES)?)))
     }
 }
 
@@ -230,6 +224,11 @@ impl LeftOut {
     pub(crate) fn new(what: impl ToString, reason: impl ToString) -> Self {
         Self { what: what.to_string(), reason: reason.to_string() }
     }
+}
+
+/// Where temporary files go.
+fn spool_directory(job_file: Option<&Path>) -> PathBuf {
+    job_file.and_then(Path::parent).map_or_else(std::env::temp_dir, Path::to_owned)
 }
 
 /// A server's answer that cannot be used.

@@ -126,3 +126,25 @@ fn in_words(kind: &str) -> String {
     };
     kind.char_indices().map(spaced).collect()
 }
+
+/// `system|value` of an Identifier that has both.
+pub(crate) fn identifier_token(identifier: &Value) -> Option<String> {
+    Some(format!("{}|{}", identifier["system"].as_str()?, identifier["value"].as_str()?))
+}
+
+/// For a file that is one FHIR document, the token of the Bundle's identifier, or else `document`.
+pub(crate) fn document_identifier(file: &carecord_sdk::fhir::read::Document) -> Option<String> {
+    #[derive(serde::Deserialize)]
+    struct Bundle {
+        #[serde(default)]
+        identifier: Value,
+        #[serde(rename = "type")]
+        kind: String,
+    }
+    file.versions().next().filter(|first| first.kind == "Composition")?;
+    let text = Some(file.json()).filter(|text| text.trim_start().starts_with('{'))?;
+    let bundle: Bundle = serde_json::from_str(text).ok()?;
+    crate::tables::DOCUMENT_BUNDLES
+        .contains(&bundle.kind.as_str())
+        .then(|| identifier_token(&bundle.identifier).unwrap_or_else(|| "document".to_owned()))
+}

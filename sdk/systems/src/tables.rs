@@ -36,8 +36,6 @@ pub(crate) const CAUSES: &str = "due to,induced,caused by,secondary to,after,fro
 pub(crate) const TOLERATED: &str = "tolerates,not allergic,no allergy,no allergic,no known allergy,no history of allergy,no adverse,no rash,no side effects,allergy ruled out";
 /// The usual treatments of a reaction. Any other drug that the patient was "treated with" may be its cause.
 pub(crate) const REMEDIES: &str = "adrenaline,epinephrine,epipen,hydrocortisone,prednisolone,prednisone,methylprednisolone,dexamethasone,betamethasone,steroids,antihistamine,antihistamines,cetirizine,loratadine,diphenhydramine,chlorphenamine,salbutamol,albuterol";
-/// Further reasons for a stop that are reactions, and the codes of two. A drug that is stopped for "side effects" is often started again on purpose.
-pub(crate) const INTOLERANCES: &str = "not tolerated,allergic,adr,sjs,hit,tongue swelling,lip swelling,facial swelling,throat swelling,tendon rupture,salg,39579001 snomed";
 /// A note with one of these words gives the reason for a stop.
 pub(crate) const STOPPED: &str = "stopped,discontinued,ceased,abgesetzt";
 /// An adverse event that is named like this is no reaction to the drug.
@@ -48,17 +46,6 @@ pub(crate) const REPORTED: &str = "noticed,observed,reported,said,seen,told";
 pub(crate) const OWN: &str = "personal,patient,pt,own,self,also";
 /// ICD-10's "allergy status to drugs".
 pub(crate) const ALLERGY_STATUS: &str = "Z88";
-pub(crate) const ORAL: &str = "oral,orally,mouth,po,per os";
-pub(crate) const SNOMED_ORAL: &str = "26643006";
-/// Words that stand for other tokens.
-pub(crate) const SIG_WORDS: [(&str, &str); 16] = [("half", "0.5"), ("one", "1"), ("two", "2"), ("three", "3"), ("four", "4"), ("once", "1 times"), ("twice", "2 times"), ("x time", "times"), ("bid bd", "2 times day"), ("tid tds", "3 times day"), ("qid qds", "4 times day"), ("daily qd od nightly", "day"), ("weekly", "week"), ("q", "every"), ("other alternate", "2"), ("hr hrs hourly", "hours")];
-pub(crate) const COUNTED: &str = "tablet tablets tab tabs capsule capsules cap caps puff puffs drop drops patch ml unit units iu";
-pub(crate) const STRENGTH_UNITS: &str = "% ml unit units unt iu meq mmol";
-pub(crate) const DAY_PARTS: &str = "morning noon evening night bedtime";
-pub(crate) const WEEKDAYS: [&str; 7] = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
-pub(crate) const AS_NEEDED: &str = "prn,as needed,as required,when required,if needed,when needed";
-/// A dose with a larger count or more doses in one period is not read.
-pub(crate) const TIMES_MAX: i64 = 1000;
 /// A shorter ATC code names a class of drugs.
 pub(crate) const ATC_SUBSTANCE_CHARS: usize = 7;
 /// An order with one of these statuses has never taken effect, so it replaces nothing.
@@ -68,6 +55,8 @@ pub(crate) const DRUG_TYPES: [&str; 7] = ["AdverseEvent", "AllergyIntolerance", 
 pub(crate) const TEST_TYPES: [&str; 4] = ["Observation", "DiagnosticReport", "Procedure", "ServiceRequest"];
 /// The most open entries of the same drug that are named.
 pub(crate) const DUPLICATES_MAX: usize = 5;
+/// The words and SNOMED CT codes of routes and forms, and the route that each shows. A drug without any is taken by mouth. They only keep entries apart.
+pub(crate) const ROUTES: [(&str, &str); 10] = [("oral,orally,mouth,po,per os,26643006", ""), ("topical,cutaneous,cream,ointment,gel,lotion,shampoo,6064005", "skin"), ("transdermal,patch,45890007", "patch"), ("ophthalmic,eye,54485002", "eye"), ("otic,ear,10547007", "ear"), ("nasal,46713006", "nose"), ("inhalation,inhaler,inhaled,447694001", "lung"), ("rectal,suppository,enema,37161004", "rectum"), ("vaginal,16857009", "vagina"), ("injection,injectable,syringe,infusion,intravenous,iv,intramuscular,subcutaneous,47625008,78421000,34206005", "injection")];
 /// Fields that say who recorded a fact, where and when, and nothing about the patient's health. **Every other field is clinical:** it is shown, and entries that differ in it are never merged.
 pub(crate) const ADMINISTRATIVE: &str = "resourceType meta language text contained identifier masterIdentifier groupIdentifier subject patient encounter context recorder asserter requester performer resultsInterpreter informationSource author authenticator attester custodian recordedDate authoredOn dateAsserted recorded recordedOn issued basedOn insurance account serviceProvider participant eventHistory primarySource instantiatesCanonical instantiatesUri";
 /// When the fact itself happened.
@@ -111,6 +100,22 @@ pub(crate) const RECORD_BYTES_MAX: u64 = 33554432;
 pub(crate) const ABOUT: [&str; 5] = ["subject", "patient", "beneficiary", "for", "individual"];
 /// The id under which a result that is preliminary again contains its last final version.
 pub(crate) const REOPENED_ID: &str = "carecord-reopened";
+/// HL7's classes of an encounter in which the hospital gives the drugs.
+pub(crate) const WARD_CLASSES: [&str; 6] = ["IMP", "ACUTE", "NONAC", "EMER", "OBSENC", "SS"];
+/// HL7's categories of an order that is for use at home, wherever it was written.
+pub(crate) const HOME_CATEGORIES: [&str; 4] = ["outpatient", "community", "discharge", "patientspecified"];
+/// The flags with which a list says that an entry has ended: their names, and HL7's two codes.
+pub(crate) const ENDING_FLAGS: [&str; 6] = ["ceased", "cancelled", "stopped", "discontinued", "http://terminology.hl7.org/CodeSystem/list-item-flag|03", "http://terminology.hl7.org/CodeSystem/list-item-flag|05"];
+/// Sync takes a document apart, so it tags the Composition. The tag's code is the Bundle's identifier, or else `document`.
+pub(crate) const DOCUMENT_TAG: &str = "urn:carecord:document";
+/// An attachment whose content type has one of these words is a text for people, and is shown whole.
+pub(crate) const READ_TYPES: &str = "plain,html,xhtml,rtf,markdown";
+/// How XML begins in base64, with and without a byte order mark. Servers often call it plain text.
+pub(crate) const XML_HEADS: [&str; 3] = ["PD94bWw", "77u/PD94bWw", "PENsaW5pY2FsRG9jdW1lbnQ"];
+/// A Bundle of one of these types that begins with a Composition is a document. Converters give them the last two.
+pub(crate) const DOCUMENT_BUNDLES: [&str; 3] = ["document", "batch", "transaction"];
+/// An order with one of these intents is only a suggestion, whatever its status.
+pub(crate) const PROPOSALS: [&str; 2] = ["proposal", "option"];
 /// What hospitals call a patient whose name they do not know yet.
 pub(crate) const PLACEHOLDERS: &str = "baby babyboy babygirl boy girl infant newborn unknown";
 /// Each group is one name, with those of its short forms and spellings that no rule finds.
@@ -173,6 +178,8 @@ pub(crate) const INTERIM: &str = "to date,ngtd,so far,thus far,yet,preliminary,p
 /// Spellings in lower case, each with its dimension and its power of ten.
 pub(crate) const UNITS: [(&str, &str, &str); 32] = [("kg kilogram kilograms", "g", "3"), ("g gm gram grams", "g", "0"), ("mg milligram milligrams", "g", "-3"), ("ug mcg microgram micrograms", "g", "-6"), ("ng", "g", "-9"), ("pg", "g", "-12"), ("mol", "mol", "0"), ("mmol", "mol", "-3"), ("umol", "mol", "-6"), ("nmol", "mol", "-9"), ("pmol", "mol", "-12"), ("meq mval", "eq", "-3"), ("l liter litre", "l", "0"), ("dl", "l", "-1"), ("ml cc", "l", "-3"), ("ul mm3 cumm mcl", "l", "-6"), ("nl", "l", "-9"), ("pl", "l", "-12"), ("fl", "l", "-15"), ("ku kiu", "u", "3"), ("u iu ie unit units", "u", "0"), ("mu miu", "u", "-3"), ("uu uiu", "u", "-6"), ("m", "m", "0"), ("cm", "m", "-2"), ("mm", "m", "-3"), ("1 cells beats breaths", "", "0"), ("k thou thousand", "", "3"), ("mill million mio", "", "6"), ("min minute", "min", "0"), ("cel degc °c", "cel", "0"), ("degf °f", "degf", "0")];
 pub(crate) const UNIT_PARTS_MAX: usize = 3;
+/// A result with one of these as its value or flag is about an organism.
+pub(crate) const SUSCEPTIBILITIES: [&str; 7] = ["r", "s", "sdd", "resistant", "susceptible", "sensitive", "intermediate"];
 /// The most Medication and Substance resources that are followed from one entry.
 pub(crate) const PRODUCTS_MAX: usize = 100;
 /// Where resources say what they are about, in order of preference.

@@ -116,14 +116,18 @@ const VARIANTS = [
 /**
  * The codes that are known to be about none of the subjects. Any code that is missing here is left to the patient.
  *
- * No ICD-10-CM code in it has a category for mental health, substances, pregnancy or reproduction in AHRQ's CCSR.
+ * No ICD-10-CM code in it has a category for mental health, substances, pregnancy or reproduction in AHRQ's CCSR, and no ICD-10-PCS
+ * code has one in its CCS. Left out of their ATC groups are opioids, cannabinoids, misoprostol and combinations with psycholeptics.
  * @type {Partial<Record<keyof typeof SYSTEMS, RegExp>>}
  */
 const UNRELATED = {
   icd10:
     /^(A0|C(0|1|2|3|4[0-5]|50|6[4-7]|7[0-3]|9[0-5])|D[56]|E0|E1[01]|E78|E8[67]|G(2[05]|35|4[035]|5)|H|I(1|2|3|4[04-9]|5|6|7|8[0-3])|J|K(0|2[0-8]|3[05-8]|4|5|8[0-3])|L(0|1|2[0-8]|[3-9])|M(0[5-9]|1|[2-9])|N(0|1[0-9]|2|30)|S(0[0-5]|[24]|5[0-3]|6[0-3]|[7-9]))/,
-  pcs: /^(0[2-9BCF]|0D[A-Z][1-9A-N]|0[L-S])/,
-  atc: /^(A0[2-7]|A10|B01|C0[13789]|C10|H0[23]|M0[145]|N02B[AE]|R0[135]|S0[12])/,
+  pcs: /^(?!04L[EF]|0L.H|0M.K)(0[2-9BCF]|0D[A-Z][1-9A-N]|0[L-S])/,
+  // LOINC's vital signs, blood count, basic chemistry, lipids and HbA1c.
+  codes:
+    /^(8867-4|9279-1|8310-5|85354-9|8480-6|8462-4|8302-2|29463-7|39156-5|2708-6|59408-5|718-7|4544-3|789-8|6690-2|777-3|787-2|785-6|786-4|2951-2|2823-3|2075-0|2028-9|3094-0|2160-0|2345-7|17861-6|2093-3|2085-9|2571-8|13457-7|18262-6|4548-4)$/,
+  atc: /^(?!A02BB|A03C|A04AD1|A06AH|A07DA|C03BA8|R05[DF]A|.{5}7)(A0[2-7]|A10|B01|C0[13789]|C10|H0[23]|M0[145]|N02B[AE]|R0[135]|S0[12])/,
 };
 
 /** @typedef {{ system?: string, code: string }} Coding */

@@ -73,7 +73,7 @@ export function particulars(entry, shown = []) {
     ...remarks.map((it) => h("p", { class: "entry-detail", dir: "auto" }, it)),
     ...main.filter(({ key }) => !shown.some((it) => it.key === key)).map((it) => detailLine(it)),
     ...writtenParts(entry),
-    ...[...(entry.conflicts ?? []), ...(entry.flaws ?? [])].map((it) => h("p", { class: "entry-detail conflict" }, it)),
+    ...(entry.flaws ?? []).map((it) => h("p", { class: "entry-detail conflict" }, it)),
     more.length > 0 &&
       h(
         "details",

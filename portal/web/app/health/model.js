@@ -6,14 +6,14 @@ import { attachmentBytes, buildChart, isAbnormal, medicationGroups, rangeOf } fr
 import { kinOf } from "./contacts.js";
 import { shortDose } from "./doses.js";
 import { writtenBounds } from "./plain.js";
-import { allEntries } from "./topics.js";
+import { allEntries, mayApply } from "./topics.js";
 import { traitsOf } from "./traits.js";
 
 /** @import * as Care from "../../../../sdk/javascript/src/care/types.js" */
 /** @typedef {{ isAbnormal: boolean, bounds: { low?: number, high?: number } }} Judged */
 /** @typedef {Care.Component & Judged} Component */
 /** @typedef {Care.Attachment & { layout?: import("../letters/layout.js").Layout, bytes(): Promise<import("../sdk.js").Bytes | undefined> }} Attachment */
-/** @typedef {Omit<Care.Entry, "components" | "attachments"> & Judged & ReturnType<typeof traitsOf> & { components?: Component[], attachments?: Attachment[], isSupply?: true, shortDose?: string[], conflicts?: string[] }} Entry */
+/** @typedef {Omit<Care.Entry, "components" | "attachments"> & Judged & ReturnType<typeof traitsOf> & { components?: Component[], attachments?: Attachment[], isSupply?: true, shortDose?: string[], conflicts?: string[], doubts?: string[] }} Entry */
 /** @typedef {Omit<Care.Series, "latest" | "earlier"> & { latest: Entry[], earlier?: Entry[] }} Series */
 /** @typedef {{ [Topic in keyof Care.Chart]: Care.Chart[Topic] extends Care.Entry[] ? Entry[] : Care.Chart[Topic] extends Care.Series[] ? Series[] : Care.Chart[Topic] } & { kin: string[] }} Chart */
 /** @typedef {Care.Source} Source */
@@ -49,17 +49,21 @@ function judge(part) {
   Object.assign(part, { isAbnormal: isAbnormal(part), bounds: { ...written, ...rangeOf(part) } });
 }
 
-/** A reader who looks at one row must see that another source contradicts it. @param {Chart} chart */
+/** A reader who looks at one row must see that an alert is about it. @param {Chart} chart */
 function markConflicts(chart) {
   const byResource = new Map(allEntries(chart).flatMap((entry) => entry.sources.map((it) => [it.resource, entry])));
-  for (const { kind, text, resources } of chart.alerts.filter((it) =>
-    ["conflict", "allergy", "prohibition"].includes(it.kind),
-  )) {
-    const entries = [...new Set(resources.flatMap((it) => byResource.get(it) ?? []))];
-    // "No known allergy" casts no doubt on a recorded allergy, and neither does an order against it.
-    const doubted = entries.filter((it) =>
-      kind === "conflict" ? it.isDenial : /^(Medication|Service)/.test(it.type) && !it.isProhibition,
-    );
-    for (const entry of doubted.length ? doubted : entries) entry.conflicts = [...(entry.conflicts ?? []), text];
+  const entriesOf = (/** @type {string[]} */ resources) => new Set(resources.flatMap((it) => byResource.get(it) ?? []));
+  for (const { rows, resources } of chart.comparisons ?? []) {
+    const entries = [...entriesOf(resources)];
+    // Rows that only read differently cast no doubt on each other.
+    if (entries.every((it) => mayApply(it) && !it.isDenial)) continue;
+    for (const entry of entries) entry.doubts = [...(entry.doubts ?? []), rows.join(" | ")];
+  }
+  for (const { kind, text, resources } of chart.alerts) {
+    if (!["conflict", "allergy", "prohibition"].includes(kind)) continue;
+    // An order against an allergy casts no doubt on the allergy.
+    for (const entry of entriesOf(resources))
+      if (/^(Medication|Service)/.test(entry.type) && !entry.isProhibition)
+        entry.conflicts = [...(entry.conflicts ?? []), text];
   }
 }

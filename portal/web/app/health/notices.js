@@ -5,6 +5,7 @@ import { h } from "../dom.js";
 import { callout, faint, link, onDemand, row, rows } from "../parts.js";
 import { localDays, localTimes, t } from "../texts.js";
 import { recordAddress } from "./entry.js";
+import { patientWarnings } from "./patient-warnings.js";
 import { plainRange, plainUnits, withoutRepeats } from "./plain.js";
 import { resultsOf } from "./topics.js";
 import { dateOf, headline, isRecent } from "./values.js";
@@ -12,23 +13,34 @@ import { dateOf, headline, isRecent } from "./values.js";
 /** @import { Entry } from "./model.js" */
 /** @import { Health } from "./load.js" */
 
-/** More than this many notices of one kind are folded. Severe alerts never are. */
+/** More than this many notices of one kind are folded. Alerts never are. */
 const UNFOLDED_MAX = 2;
-/** A longer alert would fill a phone's first screen. */
-const UNFOLDED_CHARS_MAX = 240;
 
-/** @param {Health} health @param {RegExp} [types] the FHIR types that the page is about */
-export function alerts({ chart, me }, types = /./) {
-  const relevant = chart.alerts.filter((it) => !it.resources.length || it.resources.some((name) => types.test(name)));
-  const [severe, others] = ["high", "moderate"].map((severity) =>
-    relevant.filter((it) => it.severity === severity).map((it) => alertText(chart, it)),
+/** Clinicians get each alert and comparison. Patients get a few sentences. @param {Health} health @param {RegExp} [types] the FHIR types that the page is about */
+export function alerts(health, types = /./) {
+  const { chart, me } = health;
+  const isRelevant = (/** @type {{ resources: string[] }} */ it) =>
+    !it.resources.length || it.resources.some((name) => types.test(name));
+  const relevant = chart.alerts.filter(isRelevant);
+  const texts = me.role === "patient" ? patientWarnings(health, relevant) : relevant.map((it) => alertText(chart, it));
+  const comparisons = me.role === "patient" ? [] : (chart.comparisons ?? []).filter(isRelevant);
+  return [texts.length > 0 && callout("danger", points(texts)), comparisons.length > 0 && sideBySide(comparisons)];
+}
+
+/** @param {import("../sdk/care.js").Comparison[]} comparisons */
+function sideBySide(comparisons) {
+  const pairs = comparisons.map(({ rows: sides }) =>
+    h(
+      "li",
+      {},
+      sides.map((it) => h("span", { dir: "auto" }, localTimes(withoutRepeats(it)))),
+    ),
   );
-  const isLong = others.some((it) => it.length > UNFOLDED_CHARS_MAX);
-  return [
-    severe.length > 0 && callout("danger", points(severe), me.role === "patient" && advice()),
-    others.length > 0 &&
-      callout("warn", folding(t("Entries to check: {count}", { count: others.length }), others, isLong)),
-  ];
+  const title = h("summary", {}, t("Entries to compare: {count}", { count: pairs.length }));
+  return callout(
+    "plain",
+    h("details", { open: pairs.length <= UNFOLDED_MAX }, title, h("ul", { class: "side-by-side" }, pairs)),
+  );
 }
 
 /** A critical result has the same units and day as its row. @param {Health["chart"]} chart @param {Health["chart"]["alerts"][0]} alert */
@@ -105,8 +117,8 @@ export function unstructured(health) {
 }
 
 /** @param {string} summary @param {string[]} texts */
-const folding = (summary, texts, isLong = false) =>
-  isLong || texts.length > UNFOLDED_MAX ? h("details", {}, h("summary", {}, summary), points(texts)) : points(texts);
+const folding = (summary, texts) =>
+  texts.length > UNFOLDED_MAX ? h("details", {}, h("summary", {}, summary), points(texts)) : points(texts);
 
 /** @param {string[]} texts */
 export const points = (texts) =>

@@ -11,7 +11,7 @@ import { link } from "../parts.js";
 import { go } from "../shell.js";
 import { t } from "../texts.js";
 import { Mistake } from "../trouble.js";
-import { hasPassed } from "./tags.js";
+import { mayApply } from "./topics.js";
 
 /** @import { Conversation } from "../messages/format.js" */
 /** @import { Health } from "./load.js" */
@@ -34,7 +34,7 @@ export async function refills(health) {
     refillState(me, it),
   );
   return (/** @type {Entry} */ entry) => {
-    const isDoubtful = entry.conflicts || entry.isProposal || hasPassed(entry.courseEnd);
+    const isDoubtful = entry.conflicts || entry.isProposal || !mayApply(entry);
     const isCurrent =
       entry.statusCode === "active" ||
       (entry.phase === "unknown" && !entry.isSupply && (!entry.status || entry.statusCode === "unknown"));

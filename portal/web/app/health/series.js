@@ -92,7 +92,6 @@ function latestValue(view, entry, isOneOfSeveral) {
     entry.attachments && h("small", {}, t("With a document")),
     entry.remarks?.map((it) => h("small", { class: "entry-detail" }, it)),
     detailsOf(entry).main.map((it) => detailLine(it, "small")),
-    entry.conflicts?.map((it) => h("small", { class: "conflict" }, it)),
     isOneOfSeveral && h("small", {}, from.filter(Boolean).join(" · ")),
   );
 }

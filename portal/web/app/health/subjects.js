@@ -1,6 +1,6 @@
 // Finds the records about a subject which a patient wants to hide, and those that arrive later.
 
-import { isMessage, PROFILE } from "../chart.js";
+import { isMessage, PROFILE, titleOf } from "../chart.js";
 import { plainText } from "../files.js";
 import { readPrivate, updatePrivate } from "../private-store.js";
 import { passagesOf, plain } from "../search.js";
@@ -42,16 +42,15 @@ function testsFor({ chart }, { words, subjects = [] }) {
 /**
  * `found` are the visible records about the subject, and `unsearched` those with content that cannot be searched.
  * `linked` has the names of the matching entries, by record id.
- * `unclassified` has the names of the diagnoses, drugs and procedures of other records whose codes cannot rule the subject out.
+ * `unclassified` has the names of the entries of other records that no table classifies as something else.
  * @param {Health} health @param {Wanted} wanted
  */
 export async function recordsAbout(health, wanted) {
   const [{ isCoded, mentions, matches }, entries] = [testsFor(health, wanted), allEntries(health.chart)];
   const linked = namesByRecord(entries.filter(matches));
   const withMedia = namesByRecord(entries.filter((it) => it.attachments?.some(({ text, absent }) => !text && !absent)));
-  const unknown = namesByRecord(
-    entries.filter((it) => TELLING.test(it.type) && !it.isDenial && !it.codes?.some(isUnrelated)),
-  );
+  const unknown = unclassifiedNames(entries);
+  const unstructured = new Set(health.unstructured);
   const visible = health.records.filter((it) => !it.hidden && it.status === "active" && it.card?.kind !== PROFILE);
   const others = await contentsOf(
     health.me,
@@ -61,7 +60,9 @@ export async function recordsAbout(health, wanted) {
   const result = { found: [], unsearched: [], unclassified: new Map() };
   for (const record of visible) {
     const content = (health.contents.get(record.id) ?? others.get(record.id))?.content;
-    const [passages, names] = [passagesOf(content), unknown.get(record.id)];
+    const passages = passagesOf(content);
+    const isFreeText = unstructured.has(record) || isMessage(record);
+    const names = isFreeText ? [titleOf(record)] : unknown.get(record.id);
     if (
       linked.has(record.id) ||
       (wanted.subjects?.length && content && codingsIn(plainText(content) ?? "").some(isCoded)) ||
@@ -72,6 +73,21 @@ export async function recordsAbout(health, wanted) {
     else if (names && wanted.subjects?.length) result.unclassified.set(record, [...names]);
   }
   return { ...result, linked };
+}
+
+/** A visit is as harmless as its other entries, unless it has none or has a reason of its own. @param {Entry[]} entries */
+function unclassifiedNames(entries) {
+  const facts = entries.filter((it) => it.type !== "Encounter");
+  const withFacts = namesByRecord(facts);
+  const tellsMore = (/** @type {Entry} */ visit) =>
+    visit.sources.some(({ record }) => {
+      const names = withFacts.get(record);
+      return !names || visit.details?.some(({ key = "", text }) => key.startsWith("reason") && !names.has(text));
+    });
+  return namesByRecord([
+    ...facts.filter((it) => !it.isDenial && !it.isToNonDrug && !it.codes?.some(isUnrelated)),
+    ...entries.filter((it) => it.type === "Encounter" && tellsMore(it)),
+  ]);
 }
 
 /** @param {Wanted | undefined} one @param {Wanted} other @returns {Wanted} */
@@ -140,7 +156,11 @@ export async function checkLater(health) {
 async function hideUnasked(health, wanted, found) {
   const { matches } = testsFor(health, wanted);
   const isNeeded = (/** @type {Entry} */ it) =>
-    /^(Allergy|Flag)/.test(it.type) || it.critical || it.conflicts || (TELLING.test(it.type) && !matches(it));
+    /^(Allergy|Flag)/.test(it.type) ||
+    it.critical ||
+    it.conflicts ||
+    it.doubts ||
+    (TELLING.test(it.type) && !matches(it));
   const needed = namesByRecord(allEntries(health.chart).filter(isNeeded));
   const about = new Set((await recordsAbout(health, wanted)).found);
   const hidden = found.filter((it) => about.has(it) && !needed.has(it.id) && !isMessage(it) && it.author !== it.owner);

@@ -30,7 +30,7 @@ export function summary(full, base) {
     panel({ ...TOPICS[name], more: base && link(`${base}/${name}`, t("Show all")) }, ...content);
   const optional = (/** @type {IconName} */ icon, /** @type {string} */ title, /** @type {Entry[]} */ entries) =>
     entries.length > 0 && panel({ icon, title }, wholeList(view, entries));
-  const { current, forbidden, supplied } = medicationsOf(chart);
+  const { current, forbidden, past, supplied } = medicationsOf(chart);
   const inactive = chart.allergies.filter((it) => it.phase === "past");
   const first = [
     optional("alert", t("Warnings"), [...currentOf(chart.flags), ...forbidden]),
@@ -45,11 +45,19 @@ export function summary(full, base) {
     topic(
       "medications",
       wholeList(view, current, t("No current medication is in the available records.")),
+      mention(
+        t("Ended, but not closed in the source"),
+        past.filter((it) => it.statusCode === "active"),
+      ),
       mention(t("Dispensed or given"), supplied),
     ),
     topic(
       "conditions",
       wholeList(view, currentOf(chart.problems), t("No current condition is in the available records.")),
+      mention(
+        t("Diagnosed at past visits"),
+        chart.problems.filter((it) => it.isVisitDiagnosis && it.phase === "past" && !it.status),
+      ),
     ),
   ];
   const third = [

@@ -28,7 +28,6 @@ const cautions = (entry) => [
   entry.isHighRisk && tag(t("High risk"), "danger"),
   entry.conflicts && tag(t("Records disagree"), "warn"),
   entry.isProposal && tag(t("Only proposed"), "warn"),
-  hasPassed(entry.courseEnd) && tag(t("End date has passed"), "warn"),
   hasPassed(entry.validUntil) && tag(t("Prescription has expired"), "warn"),
 ];
 
@@ -38,7 +37,8 @@ function statusTag(entry) {
   if (entry.statusCode === "unknown") return tag(t("Status unknown"), canEnd ? "warn" : "plain");
   if (!entry.status) return canEnd && entry.phase === "unknown" && tag(t("Status not recorded"), "warn");
   if (entry.isProhibition) return tag(entry.status, mayApply(entry) ? "danger" : "plain");
-  if (canEnd && !mayApply(entry)) return tag(entry.status, "plain");
+  // An entry that its course, list or document has ended may still be called active. Its remark says why it is past.
+  if (canEnd && !mayApply(entry)) return entry.statusCode !== "active" && tag(entry.status, "plain");
   return !ROUTINE_STATUSES.includes(entry.statusCode) && tag(entry.status, "warn");
 }
 

@@ -1,5 +1,6 @@
 // What the pages need from an entry's FHIR resource, as plain data.
 
+import { isNonDrug } from "../../../../sdk/javascript/src/care/drugs.js";
 import { at, items, texts, word } from "../../../../sdk/javascript/src/care/values.js";
 import { narrativeLayout, sectionsOf } from "../letters/read.js";
 import { encounterOf, isDenial, isProhibition, resourceOf } from "../sdk/care.js";
@@ -9,11 +10,6 @@ import { bookingOf, nameOf } from "./contacts.js";
 
 /** @import { Entry, Fhir } from "../sdk/care.js" */
 
-const DAY_MS = 86_400_000;
-/** @type {Record<string, number>} */
-const DAYS = { d: 1, day: 1, wk: 7, week: 7, mo: 31, month: 31 };
-/** A course may begin this long after it was ordered. */
-const START_DELAY_DAYS = 30;
 const SEVERITIES = { mild: t("mild"), moderate: t("moderate"), severe: t("severe") };
 
 /** @param {Entry} entry */
@@ -27,6 +23,7 @@ export function traitsOf(entry) {
     isUrgent: ["urgent", "asap", "stat"].includes(resource.priority),
     isProposal: ["proposal", "option"].includes(resource.intent),
     isDenial: entry.type !== "Observation" && isDenial(entry),
+    isToNonDrug: entry.type === "AllergyIntolerance" && isNonDrug(entry.name),
     isProhibition: isProhibition(entry),
     isAnswer: texts(resource, "category.coding.code").some((it) => /^(social-history|survey|sdoh)$/.test(it)),
     sections: entry.type === "Composition" ? sectionsOf(resource) : undefined,
@@ -34,7 +31,8 @@ export function traitsOf(entry) {
     shortReactions: entry.reactions && shortReactions(resource),
     booking: bookingOf(entry),
     visit: encounterOf(entry),
-    courseEnd: entry.type.startsWith("Medication") ? courseEnd(resource) : undefined,
+    isVisitDiagnosis:
+      entry.type === "Condition" && texts(resource, "category.coding.code").includes("encounter-diagnosis"),
     /** @type {unknown} */
     validUntil: resource.dispenseRequest?.validityPeriod?.end,
   };
@@ -60,18 +58,4 @@ function shortReactions(allergy) {
   const severity = parts.flatMap(([what, how]) => (!what && how) || []).join(", ");
   if (!described.length) return [t("not described") + (severity && ` (${severity})`)];
   return severity ? [...described, t("also recorded as {severity}", { severity })] : described;
-}
-
-/** When a medication ends, if every step has an end or a length. A length counts from the day of the order. @param {Fhir} resource @returns {unknown} */
-function courseEnd(resource) {
-  const steps = [resource.dosageInstruction ?? resource.dosage ?? []].flat().map((it) => it?.timing?.repeat ?? {});
-  if (resource.effectivePeriod?.end || !steps.length) return resource.effectivePeriod?.end;
-  const ends = steps.map((it) => it.boundsPeriod?.end);
-  if (ends.every(Boolean)) return ends.sort().at(-1);
-  const days = steps.reduce(
-    (sum, { boundsDuration: it }) => sum + it?.value * DAYS[`${it?.code ?? it?.unit}`.replace(/s$/, "")],
-    0,
-  );
-  const start = `${resource.authoredOn ?? resource.effectivePeriod?.start}`;
-  return start.length >= 10 && new Date(Date.parse(start) + (days + START_DELAY_DAYS) * DAY_MS).toJSON();
 }

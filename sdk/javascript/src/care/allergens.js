@@ -1,8 +1,17 @@
 // What a drug is checked against: allergies, reactions that are recorded elsewhere, and orders not to give a drug.
 
+import { isOfPastVisit } from "./containers.js";
 import { deniedScope } from "./denials.js";
-import { allergenMarks, drugMarks, isKnown, isListedSubstance, isNonDrug, substanceOf } from "./drugs.js";
-import { isOmission, isReaction, isStoppedForReaction, namesHarm, stopReason, untolerated } from "./reactions.js";
+import {
+  allergenMarks,
+  drugMarks,
+  identifyingMarks,
+  isKnown,
+  isListedSubstance,
+  isNonDrug,
+  substanceOf,
+} from "./drugs.js";
+import { isOmission, isReaction, namesHarm, stopReason, untolerated } from "./reactions.js";
 import { ENTERED_IN_ERROR, FORBIDDEN, MATCHES_MAX, SEVERE, VAGUE } from "./tables.js";
 import { distinct, ensure, hasPhrase, joined, sortedBy, texts } from "./values.js";
 
@@ -27,17 +36,9 @@ export function isMentioned(drug, facts) {
   return drugMarks(drug).some((it) => marks.has(it));
 }
 
-/** Whether a drug, or one of its class, was stopped or paused with a reason. No list has all the words for a reaction. @param {Substance} drug @param {Fact[]} facts */
-export function wasStopped(drug, facts) {
-  const marks = new Set(drugMarks(drug));
-  return facts
-    .filter((it) => it.topic === "Medication" && (hasEnded(it) || it.status === "on hold") && stopReason(it))
-    .some((it) => [...allergenMarks(substanceOf(it))].some((mark) => marks.has(mark)));
-}
-
 /** @param {Fact} fact */
 function speaksAgainstDrugs(fact) {
-  if (fact.topic === "Medication") return fact.status.startsWith(FORBIDDEN) || isStoppedForReaction(fact);
+  if (fact.topic === "Medication") return fact.status.startsWith(FORBIDDEN);
   if (fact.topic === "Other")
     return (
       fact.type === "AdverseEvent" &&
@@ -56,6 +57,8 @@ export class Allergens {
   #facts;
   /** @type {Map<string, number[]>} */
   #byMark = new Map();
+  /** The same for the marks that identify what a source has asserted. @type {Map<string, number[]>} */
+  #byIdentity = new Map();
   /** How many have neither a name nor a code of a known class. */
   unknown = 0;
   /** How many have a name, which may be that of any drug. */
@@ -66,18 +69,25 @@ export class Allergens {
   /** A severe reaction resolves, but the allergy that caused it stays. @param {Fact[]} facts */
   static current(facts) {
     const lasts = (/** @type {Fact} */ it) =>
-      (it.topic === "Problem" && hasPhrase(it.name, SEVERE)) || isStoppedForReaction(it);
-    return new Allergens(facts.filter((it) => it.mayApply || (hasEnded(it) && lasts(it))));
+      it.topic === "Problem" && (isOfPastVisit(it) || hasPhrase(it.name, SEVERE));
+    return new Allergens(facts.filter((it) => (it.mayApply || (hasEnded(it) && lasts(it))) && speaksAgainstDrugs(it)));
+  }
+
+  /** Drugs that were stopped or paused with a reason. Only a reader can tell whether that is a reaction. @param {Fact[]} facts */
+  static stopped(facts) {
+    const isStopped = (/** @type {Fact} */ it) =>
+      it.topic === "Medication" && (hasEnded(it) || it.status === "on hold");
+    return new Allergens(facts.filter((it) => isStopped(it) && stopReason(it)));
   }
 
   /** Converted documents mark allergies as inactive or resolved although they still apply. @param {Fact[]} facts */
   static ended(facts) {
-    return new Allergens(facts.filter((it) => it.topic === "Allergy" && hasEnded(it)));
+    return new Allergens(facts.filter((it) => it.topic === "Allergy" && hasEnded(it) && !deniedScope(it)));
   }
 
-  /** @param {Fact[]} candidates */
-  constructor(candidates) {
-    this.#facts = candidates.filter(speaksAgainstDrugs);
+  /** @param {Fact[]} facts */
+  constructor(facts) {
+    this.#facts = facts;
     for (const [place, fact] of this.#facts.entries()) {
       const substance = substanceOf(fact);
       const categories = texts(fact.resource, "category");
@@ -87,6 +97,10 @@ export class Allergens {
       this.hasDrugs ||= mayBeDrug;
       if (fact.topic !== "Medication" && !isKnown(substance)) this.unknown++;
       else if (mayBeDrug && !isListedSubstance(substance)) this.unlisted++;
+      // The words of a problem or a flag do not assert an allergy. Only their codes do.
+      const asserted = fact.topic === "Allergy" || fact.topic === "Medication" ? substance.names.map(untolerated) : [];
+      for (const mark of new Set(identifyingMarks({ ...substance, names: asserted })))
+        ensure(this.#byIdentity, mark, () => []).push(place);
       if (fact.topic !== "Medication" && needsNotes(substance))
         substance.names = [...substance.names, fact.detail("note"), ...texts(fact.resource, "reaction.description")];
       for (const mark of allergenMarks({ ...substance, names: substance.names.map(untolerated) }))
@@ -94,28 +108,33 @@ export class Allergens {
     }
   }
 
-  /** One finding for each fact that speaks against the drug. @param {Fact} drug */
-  against(drug) {
+  /** The facts that may speak against the drug. @param {Fact} drug */
+  matching(drug) {
+    return this.#found(drug, [this.#byMark, this.#byIdentity]);
+  }
+
+  /** Those of them that certainly name it or its class. @param {Fact} drug */
+  naming(drug) {
+    return this.#found(drug, [this.#byIdentity]);
+  }
+
+  /** @param {Fact} drug @param {Map<string, number[]>[]} indexes */
+  #found(drug, indexes) {
     if (drug.status.startsWith(FORBIDDEN) || !this.#facts.length) return [];
-    const places = drugMarks(substanceOf(drug)).flatMap((it) => this.#byMark.get(it)?.slice(0, MATCHES_MAX) ?? []);
-    return sortedBy(distinct(places), (it) => it).map((place) => {
-      const fact = this.#facts[place];
-      return objection(
-        fact.topic === "Medication" && !isStoppedForReaction(fact) ? "prohibition" : "allergy",
-        drug,
-        fact,
-      );
-    });
+    const marks = drugMarks(substanceOf(drug));
+    const places = indexes.flatMap((index) => marks.flatMap((it) => index.get(it)?.slice(0, MATCHES_MAX) ?? []));
+    return sortedBy(distinct(places), (it) => it)
+      .map((place) => this.#facts[place])
+      .filter((it) => it !== drug);
   }
 }
 
-/** @param {"allergy" | "prohibition"} kind @param {Fact} order @param {Fact} against @returns {Finding} */
-export function objection(kind, order, against) {
+/** @param {Fact} order @param {Fact} against @returns {Finding} */
+export function objection(order, against) {
+  const kind = against.resource.doNotPerform === true ? "prohibition" : "allergy";
   const text = (/** @type {Wording} */ w) => {
     const { name, status, certainty, reactions = [] } = w.entry(against);
-    const note = isStoppedForReaction(against)
-      ? stopReason(against, w)
-      : needsNotes(substanceOf(against)) && against.detail("note", w);
+    const note = needsNotes(substanceOf(against)) && against.detail("note", w);
     const remarks =
       kind === "prohibition" ? status : joined([hasEnded(against) && status, certainty, note, ...reactions], "; ");
     const who = against

@@ -3,8 +3,8 @@
 import { latin1 } from "../bytes.js";
 import { decode, markupText } from "./markup.js";
 import { rtfText } from "./rtf.js";
-import { ATTACHMENT_ELEMENTS, HEAD_BYTES } from "./tables.js";
-import { clean, compact, isObject, string, word } from "./values.js";
+import { ATTACHMENT_ELEMENTS, HEAD_BYTES, READ_TYPES, XML_HEADS } from "./tables.js";
+import { clean, compact, hasPhrase, isObject, string, word } from "./values.js";
 
 /** @import { Bytes } from "../bytes.js" */
 /** @import { Attachment, Fhir } from "./types.js" */
@@ -33,6 +33,13 @@ export function attachmentBytes(attachment) {
   const data = DATA.get(attachment);
   const binary = data && binaryOf(data);
   return binary === undefined ? undefined : latin1(binary);
+}
+
+/** Whether it is a text for people, which the chart shows whole. A C-CDA document has facts that its text lacks. @param {Attachment} attachment */
+export function isRead(attachment) {
+  const { text, contentType = "" } = attachment;
+  const isXml = !contentType.includes("html") && XML_HEADS.some((it) => DATA.get(attachment)?.startsWith(it));
+  return !!text && !isXml && (!contentType || hasPhrase(contentType, READ_TYPES));
 }
 
 /** A fast test that spares most resources the sorting in `collect`. @param {Fhir} value @returns {boolean} */

@@ -47,10 +47,6 @@ function replaceVersions(facts) {
     for (const fact of older) {
       newest.remark((w) => w.say("replaces {0}", joined([valuesText(w.entry(fact), w), w.entry(fact).status], ", ")));
       fact.replace((w) => w.say("replaced by a later version"));
-      for (const part of [fact.plain, ...(fact.plain.components ?? [])]) {
-        delete part.quantity;
-        delete part.critical;
-      }
     }
   }
 }

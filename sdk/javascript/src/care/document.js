@@ -1,11 +1,11 @@
 // The resources in a record: a bundle, one resource, a list of them, or one on each line.
 
-import { BUNDLES_DEEP_MAX, RESOURCES_MAX } from "./tables.js";
-import { isObject, items, sortedJson } from "./values.js";
+import { BUNDLES_DEEP_MAX, DOCUMENT_BUNDLES, RESOURCES_MAX } from "./tables.js";
+import { identifierToken, isObject, items, sortedJson } from "./values.js";
 
 /** @import { Fhir } from "./types.js" */
 /** @typedef {{ type: string, id: string, fullUrl?: string, json: Json, isOlder: boolean }} Resource */
-/** @typedef {{ resources: Resource[], isPartial: boolean }} Document */
+/** @typedef {{ resources: Resource[], isPartial: boolean, identifier?: string }} Document Only a record that is one FHIR document has an `identifier` */
 
 /** A parsed value. Its exact text, from which some ids are derived, is located only on request. */
 export class Json {
@@ -177,10 +177,16 @@ export function readDocument(content) {
   const reader = new Reader();
   try {
     const text = content instanceof Uint8Array ? decoded(content) : undefined;
-    for (const json of text === undefined ? [new Json(content)] : parsed(text)) reader.read(json, 0);
+    const parts = text === undefined ? [new Json(content)] : parsed(text);
+    for (const json of parts) reader.read(json, 0);
     if (text) reader.expectNoneLost(text);
+    const isDocument =
+      parts.length === 1 &&
+      DOCUMENT_BUNDLES.includes(parts[0].value.type) &&
+      reader.resources[0]?.type === "Composition";
+    const identifier = isDocument ? (identifierToken(parts[0].value.identifier) ?? "document") : undefined;
+    return { resources: reader.resources, isPartial: reader.isPartial, identifier };
   } catch {
     return undefined;
   }
-  return { resources: reader.resources, isPartial: reader.isPartial };
 }

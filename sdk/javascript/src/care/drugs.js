@@ -1,9 +1,18 @@
 // What a drug or an allergen is, as far as its codes and names say.
-// A mark is one way in which the two can match: `code:…`, `word:…` or `class:…`.
+// A mark is one way in which the two can match: `code:…`, `word:…`, `name:…` or `class:…`.
 
-import { codesOf, conceptName, specificTokens } from "./concept.js";
+import { codesOf, conceptName, isSpecific, specificTokens } from "./concept.js";
 import { contentsOf, targetName } from "./names.js";
-import { ATC, COMPOUND_ENDS, DRUGS, NAME_LETTERS_MIN, RXNORM, SNOMED, STEM_LETTERS_MIN } from "./tables.js";
+import {
+  ATC,
+  ATC_SUBSTANCE_CHARS,
+  COMPOUND_ENDS,
+  DRUGS,
+  NAME_LETTERS_MIN,
+  RXNORM,
+  SNOMED,
+  STEM_LETTERS_MIN,
+} from "./tables.js";
 import { at, distinct, hasPhrase, words } from "./values.js";
 
 /** @import { Fact } from "./facts.js" */
@@ -161,9 +170,24 @@ export function allergenMarks({ codes, names }) {
   return marks;
 }
 
+/** Whether a code names a product or a substance. One of another system may as well name a class. @param {Code} code */
+export const namesDrug = (code) =>
+  isSpecific(code) && (code.system === RXNORM || (code.system === ATC && code.code.length >= ATC_SUBSTANCE_CHARS));
+
+/** Those marks that identify it: a standard code, a class or substance of the table, or its whole name. @param {Substance} substance */
+export function identifyingMarks({ codes, names }) {
+  const standard = codes.filter((it) => it.system === SNOMED || namesDrug(it));
+  const classes = [...allergenMarks({ codes, names })].filter((it) => it.startsWith("class:"));
+  const named = names.flatMap((name) => [...ingredients(name).map((it) => `word:${it}`), nameMark(name)]);
+  return [...specificTokens(standard).map((it) => `code:${it}`), ...classes, ...named.filter(Boolean)];
+}
+
+/** @param {string} name */
+const nameMark = (name) => (substanceKey(name) ? `name:${substanceKey(name)}` : "");
+
 /** The marks of an allergen, every word and pair of words in the names, and the wider classes. @param {Substance} substance */
 export function drugMarks(substance) {
-  const marks = allergenMarks(substance);
+  const marks = new Set([...allergenMarks(substance), ...identifyingMarks(substance)]);
   for (const name of substance.names.map((it) => letters(it).map(stem)))
     for (const [place, word] of name.entries())
       marks.add(`word:${word}`).add(`word:${name.slice(place, place + 2).join(" ")}`);

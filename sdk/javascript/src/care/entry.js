@@ -7,7 +7,16 @@ import { componentOf, flagText, isMeasurementField, measurementOf, rangeText, va
 import { contentsOf, namingField, ownConcept, ownName, productReference, targetName } from "./names.js";
 import { statusOf } from "./status.js";
 import { personCalled } from "./subject.js";
-import { ADMINISTRATIVE, CLINICAL_FLAWS, EVENT_DATES, FLAW_TAG, PEOPLE, RECORDED, STATUS_FIELDS } from "./tables.js";
+import {
+  ADMINISTRATIVE,
+  CLINICAL_FLAWS,
+  ENTERED_IN_ERROR,
+  EVENT_DATES,
+  FLAW_TAG,
+  PEOPLE,
+  RECORDED,
+  STATUS_FIELDS,
+} from "./tables.js";
 import { asciiLower, at, clean, compact, firstText, groupBy, isObject, items, joined, stem, word } from "./values.js";
 
 /** @import { Fact } from "./facts.js" */
@@ -69,7 +78,7 @@ export function reworded(writer, { plain, resource, codes, type, person, kind })
   const entry = { ...plain };
   entry.name = name || unnamed(type, writer.wording);
   if (person) entry.name = aboutOther(writer, entry.name, person);
-  entry.status &&= status;
+  entry.status &&= plain.status === ENTERED_IN_ERROR ? writer.wording.term(ENTERED_IN_ERROR) : status;
   entry.certainty &&= certainty;
   entry.dose &&= doses(writer, resource);
   entry.reactions &&= reactionsOf(writer, resource);

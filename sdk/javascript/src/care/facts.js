@@ -1,6 +1,7 @@
 // The facts of a chart. Two resources are merged only if every clinical field is equal: a duplicate is better than a loss.
 
 import { specificTokens } from "./concept.js";
+import { Containers } from "./containers.js";
 import { applyCorrections } from "./corrections.js";
 import { digest } from "./digest.js";
 import { ADMINISTRATIVE_FIELDS, aboutOther, describe, flawTags, sourceOf, unnamed } from "./entry.js";
@@ -52,7 +53,13 @@ export class Fact {
   person;
   /** The finding that a result belongs to, such as the organism of a susceptibility. */
   finding = "";
-  /** Whether a later order or version has taken its place. */
+  /** Whether it is a susceptibility whose organism is not the value of a result. It then says nothing about another day's. */
+  isIsolated = false;
+  /** Whether it is an order for a hospital stay, which says nothing about a drug at home. */
+  isOfWard = false;
+  /** Whether its course, its visit, its list or its document has ended it, whatever its status says. */
+  hasLapsed = false;
+  /** Whether a later order, version or document has taken its place. */
   isReplaced = false;
   /** Whether a corrected result with another time may be a later version of it. */
   mayBeCorrected = false;
@@ -87,6 +94,7 @@ export class Fact {
       [this.name, this.topic, this.isUnnamed] = [this.plain.name, "OtherPerson", false];
     }
     this.finding = panels.finding(this.resource, PLAIN);
+    this.isIsolated = panels.isIsolated(this.resource);
     if (this.finding) this.remark((w) => w.say("belongs to {0}", panels.finding(this.resource, w)));
     return this;
   }
@@ -98,10 +106,23 @@ export class Fact {
     this.plain.remarks.push(text(PLAIN));
   }
 
-  /** @param {(wording: Wording) => string} by */
+  /** It no longer applies, whatever its status says. @param {(wording: Wording) => string} [why] */
+  end(why) {
+    if (this.mayApply) this.plain.phase = "past";
+    this.mayApply = false;
+    this.hasLapsed = true;
+    if (why) this.remark(why);
+  }
+
+  /** It is then neither plotted nor alerted on. @param {(wording: Wording) => string} by */
   replace(by) {
-    [this.isReplaced, this.mayApply, this.isCritical, this.plain.phase] = [true, false, false, "past"];
-    this.remark(by);
+    this.end(by);
+    this.isReplaced = true;
+    this.isCritical = false;
+    for (const part of [this.plain, ...(this.plain.components ?? [])]) {
+      delete part.quantity;
+      delete part.critical;
+    }
   }
 
   /** Completes it with all the resources that state it. @param {Origin[]} origins */
@@ -124,7 +145,10 @@ export class Fact {
 
   /** Everything that it shows, apart from where it comes from. */
   identity() {
-    this.#identity ||= JSON.stringify({ ...this.plain, flaws: undefined, sources: undefined });
+    // An inherited date and the remarks are set later than the other fields, but sort as `$chart` has them.
+    const { type, name, codes, status, phase, certainty, date } = this.plain;
+    const first = { type, name, codes, status, phase, certainty, date };
+    this.#identity ||= JSON.stringify({ ...first, ...this.plain, flaws: undefined, sources: undefined });
     return this.#identity;
   }
 
@@ -156,6 +180,7 @@ export class Fact {
 export function factsOf(store) {
   const described = describedDevices(store);
   const panels = new Panels(store);
+  const containers = new Containers(store);
   /** @type {Fact[]} */
   const all = [];
   for (const item of inKeyOrder(store.items)) {
@@ -168,11 +193,13 @@ export function factsOf(store) {
         const fact = new Fact(writer, resource, topic).place(panels);
         const source = compact({ ...sourceOf(writer, item, resource), partOf: panels.parent(resource) });
         fact.origins.push({ item, resource, source });
+        containers.addContext(fact, item);
         all.push(fact);
       });
     }
   }
   const facts = merged(all);
+  for (const fact of facts) containers.addState(fact);
   applyCorrections(facts);
   applyTimelines(facts, store.now);
   return facts;

@@ -1,5 +1,6 @@
 // What a chart is known to lack: records that give nothing, and references that lead nowhere.
 
+import { isRead } from "./attachments.js";
 import { contentsOf } from "./names.js";
 import { hasOtherNumber } from "./subject.js";
 import { EMPTY_WORDS, SECTIONS } from "./tables.js";
@@ -62,6 +63,21 @@ export function gapsOfRecord(sheet) {
 export const malformed = (sheet, type) =>
   gap(sheet, "malformed", (w, it) => w.say("{0} has a resource that cannot be read.", it), [type]);
 
+/** The Binaries that no resource refers to. @param {Item[]} all */
+export function looseFiles(all) {
+  const files = all.filter((it) => it.type === "Binary");
+  const named = new Set(files.length ? all.flatMap((it) => addressesIn(it.value)) : []);
+  return files.filter((it) => !named.has(it.name)).map((it) => unread(it.sheet, []));
+}
+
+/** @param {Fhir} value @returns {unknown[]} */
+const addressesIn = (value) =>
+  value && typeof value === "object" ? [value.url, value.reference, ...Object.values(value).flatMap(addressesIn)] : [];
+
+/** @param {Sheet} sheet @param {string[]} types */
+const unread = (sheet, types) =>
+  gap(sheet, "notFhir", (w, it) => w.say("{0} has a document that was not read. Open it to read it.", it), types);
+
 /** The patient's id stands for the records, which the reader must not learn. @param {string} patient @returns {Gap} */
 export const unscreened = (patient) => ({
   reason: "unscreened",
@@ -100,8 +116,18 @@ export function unresolved(facts) {
         const kept = ensure(gaps, found.text(PLAIN), () => found);
         kept.types = distinct([...kept.types, type]);
       }
-  return inKeyOrder(gaps);
+  return [...inKeyOrder(gaps), ...facts.filter(hasUnreadDocument).flatMap(unreadDocuments)];
 }
+
+/** One attachment that was read is enough, because servers send a document in several formats. A coded report's PDF repeats it. @param {Fact} fact */
+function hasUnreadDocument({ plain, mayApply, resource }) {
+  const present = plain.attachments?.filter((it) => !it.absent) ?? [];
+  return mayApply && present.length > 0 && !present.some(isRead) && resource.result === undefined;
+}
+
+/** @param {Fact} fact */
+const unreadDocuments = ({ items: sources, topic, type }) =>
+  sources.map((it) => unread(it.sheet, topic === "Note" ? [] : [type]));
 
 /** @param {Fact} fact */
 function lacking({ topic, type, writer, resource, plain, person }) {

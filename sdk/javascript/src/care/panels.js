@@ -1,8 +1,9 @@
 // Which panel, report or finding each result belongs to.
 
+import { conceptName } from "./concept.js";
 import { ownName } from "./names.js";
-import { FAILURES, PANEL_DEPTH_MAX } from "./tables.js";
-import { hasPhrase, inKeyOrder, items, joined, word } from "./values.js";
+import { FAILURES, PANEL_DEPTH_MAX, SUSCEPTIBILITIES } from "./tables.js";
+import { hasPhrase, inKeyOrder, items, joined, texts, word } from "./values.js";
 import { PLAIN } from "./wording.js";
 import { Writer } from "./writer.js";
 
@@ -14,6 +15,13 @@ import { Writer } from "./writer.js";
 
 /** The links between results, the weakest first. Only `derivedFrom` leads to the parent. */
 const LINKS = ["result", "derivedFrom", "hasMember"];
+
+/** @param {Fhir} result */
+function isSusceptibility(result) {
+  const paths = ["valueCodeableConcept", "valueString", "interpretation"];
+  const said = paths.flatMap((it) => items(result[it])).flatMap((it) => [conceptName(it), ...texts(it, "coding.code")]);
+  return said.some((it) => SUSCEPTIBILITIES.includes(it.toLowerCase()));
+}
 
 export class Panels {
   /** @type {Map<Fhir, Placed>} */
@@ -31,7 +39,7 @@ export class Panels {
       for (const own of all.filter(({ resource }) => resource?.[field] && resource.status !== "entered-in-error"))
         for (const other of items(own.resource[field]).flatMap((it) => this.#linked(own.item, it)))
           if (field !== "derivedFrom") this.#parents.set(other.resource, own);
-          else if (this.#text(other, PLAIN)) this.#parents.set(own.resource, other);
+          else if (this.#text(other, PLAIN) || isSusceptibility(own.resource)) this.#parents.set(own.resource, other);
   }
 
   /** `Type/id` of the report or panel. @param {Fhir} result */
@@ -39,14 +47,32 @@ export class Panels {
     return this.#parents.get(result)?.item.name;
   }
 
-  /** The nearest finding above a result, such as `Culture: Escherichia coli`. @param {Fhir} result @param {Wording} w */
+  /**
+   * The nearest finding above a result, such as `Culture: Escherichia coli`. For a susceptibility, the names of the Observations
+   * on the way count too, because a laboratory may name the organism there.
+   * @param {Fhir} result @param {Wording} w
+   */
   finding(result, w) {
-    let above = this.#parents.get(result);
-    for (let depth = 0; above && depth < PANEL_DEPTH_MAX; depth++) {
-      if (this.#text(above, PLAIN)) return this.#text(above, w);
-      above = this.#parents.get(above.resource);
+    const names = [];
+    for (const above of this.#above(result)) {
+      if (this.#text(above, PLAIN)) return joined([...names, this.#text(above, w)], ", ");
+      if (above.resource.resourceType === "Observation" && isSusceptibility(result))
+        names.push(ownName(above.resource, w));
     }
-    return "";
+    return joined(names, ", ");
+  }
+
+  /** Whether it is a susceptibility without a finding above it. @param {Fhir} result */
+  isIsolated(result) {
+    return isSusceptibility(result) && !this.#above(result).some((it) => this.#text(it, PLAIN));
+  }
+
+  /** The nearest first. @param {Fhir} result */
+  #above(result) {
+    const all = [];
+    for (let it = this.#parents.get(result); it && all.length < PANEL_DEPTH_MAX; it = this.#parents.get(it.resource))
+      all.push(it);
+    return all;
   }
 
   /** What a lay person writes does not regroup a hospital's results. @param {Item} from @param {Fhir} reference @returns {Placed[]} */

@@ -4,13 +4,19 @@ import { givenNamesDiffer } from "./given-names.js";
 import { humanName } from "./names.js";
 import { CERTAINTY, haveDifferentNumbers } from "./owner.js";
 import { COMPARED_MAX, FILLED, POOLED } from "./tables.js";
-import { clean, compact, distinct, items, joined, sortedBy, sortedJson, string } from "./values.js";
+import { capitalised, clean, compact, distinct, items, joined, sortedBy, sortedJson, string } from "./values.js";
 
+/** @import { Pair } from "./comparison.js" */
 /** @import { Item } from "./item.js" */
 /** @import { Finding } from "./model.js" */
 /** @import { Demographics, Fhir } from "./types.js" */
 /** @import { Wording } from "./wording.js" */
 /** @typedef {Demographics & { item: Item }} Said */
+/** @typedef {"birthDate" | "gender"} Field */
+/** @typedef {{ item: Item, value: string }} Given */
+
+/** @type {Field[]} */
+const FIELDS = ["birthDate", "gender"];
 
 /** @param {Fhir} patient */
 export const isReplaced = (patient) => items(patient.link).some((it) => it?.type === "replaced-by");
@@ -57,19 +63,32 @@ export function demographicsOf(patient) {
   return deceased === false ? known : { ...known, deceased };
 }
 
-/** @param {Item[]} registrations @returns {Finding[]} */
+/** @param {Item[]} registrations @returns {Said[]} */
+const saidIn = (registrations) => registrations.map((item) => ({ item, ...demographicsOf(item.value) }));
+
+/** What patients enter raises no alert against a hospital's registration. @param {Item[]} registrations @returns {Finding[]} */
 export function personAlerts(registrations) {
-  const all = registrations.map((item) => ({ item, ...demographicsOf(item.value) }));
+  const all = saidIn(registrations);
+  const leading = all.filter((it) => it.item.isByPractitioner === registrations[0].isByPractitioner);
   return [
     ...death(all),
-    ...difference(all, "birthDate"),
-    ...difference(
-      all.filter((it) => it.gender !== "unknown"),
-      "gender",
-    ),
+    ...FIELDS.flatMap((it) => difference(leading, it)),
     ...numbers(registrations),
     ...names(registrations),
   ];
+}
+
+/** Where a patient's own entry differs from the hospitals'. @param {Item[]} registrations @returns {Pair[]} */
+export function personComparisons(registrations) {
+  return FIELDS.flatMap((field) => {
+    const given = valuesOf(saidIn(registrations), field);
+    const ofHospitals = given.filter((it) => it.item.isByPractitioner);
+    const own = given.filter((it) => !it.item.isByPractitioner);
+    if (!ofHospitals.length || !own.length || agree(given)) return [];
+    const row = (/** @type {Given[]} */ side, /** @type {Wording} */ w) =>
+      `${capitalised(labelOf(field, w))}: ${quotes(side, field, w).join("; ")}`;
+    return [{ rows: (w) => [row(ofHospitals, w), row(own, w)], items: given.map((it) => it.item) }];
+  });
 }
 
 /** Another family name is usually a marriage. Another given name may be that of a twin, whom few systems mark as one. @param {Fhir} one @param {Fhir} other */
@@ -130,20 +149,36 @@ function death(all) {
   return knowing.length ? [{ kind: "death", severity: "high", text, items: knowing.map((it) => it.item) }] : [];
 }
 
-/** Registrations that differ in this may be of two people. `1960` and `1960-02-03` do not differ. @param {Said[]} all @param {"birthDate" | "gender"} field @returns {Finding[]} */
-function difference(all, field) {
-  const given = all.map((it) => ({ item: it.item, value: it[field] ?? "" })).filter((it) => it.value);
+/** @param {Said[]} all @param {Field} field @returns {Given[]} */
+const valuesOf = (all, field) =>
+  all.map((it) => ({ item: it.item, value: it[field] ?? "" })).filter((it) => it.value && it.value !== "unknown");
+
+/** `1960` and `1960-02-03` do not differ. @param {Given[]} given */
+function agree(given) {
   const longest = sortedBy(given, (it) => it.value.length).at(-1);
-  if (given.every((it) => longest?.value.startsWith(it.value))) return [];
-  const text = (/** @type {Wording} */ w) => {
-    const said = given.map(
+  return given.every((it) => longest?.value.startsWith(it.value));
+}
+
+/** @param {Field} field @param {Wording} w */
+const labelOf = (field, w) => (field === "gender" ? w.say("gender") : w.say("date of birth"));
+
+/** @param {Given[]} given @param {Field} field @param {Wording} w */
+const quotes = (given, field, w) =>
+  distinct(
+    given.map(
       ({ value, item }) => `${field === "gender" ? w.term(value) : w.date(value)} ${w.whence(item.sheet.author)}`,
-    );
-    const [first, ...others] = distinct(said).sort();
-    const label = field === "gender" ? w.say("gender") : w.say("date of birth");
+    ),
+  ).sort();
+
+/** Registrations that differ in this may be of two people. @param {Said[]} all @param {Field} field @returns {Finding[]} */
+function difference(all, field) {
+  const given = valuesOf(all, field);
+  if (agree(given)) return [];
+  const text = (/** @type {Wording} */ w) => {
+    const [first, ...others] = quotes(given, field, w);
     return w.say(
       "The patient's {0} is {1}. Check that all records are of one person.",
-      label,
+      labelOf(field, w),
       first + w.say(", but ") + others.join(w.say(" and ")),
     );
   };

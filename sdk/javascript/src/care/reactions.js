@@ -2,7 +2,7 @@
 
 import { ingredients } from "./drugs.js";
 import { isFamilyHistory, namesReaction } from "./subject.js";
-import { ALLERGY_STATUS, CAUSES, HARMS, INTOLERANCES, OMISSIONS, REMEDIES, STOPPED, TOLERATED } from "./tables.js";
+import { ALLERGY_STATUS, CAUSES, HARMS, OMISSIONS, REMEDIES, STOPPED, TOLERATED } from "./tables.js";
 import { hasPhrase, joined, words } from "./values.js";
 
 /** @import { Fact } from "./facts.js" */
@@ -31,12 +31,6 @@ export const isOmission = ({ name }) => hasPhrase(name, OMISSIONS) && !namesReac
 export function stopReason(fact, wording) {
   const note = fact.detail("note", wording);
   return joined([fact.detail("status reason", wording), hasPhrase(note, STOPPED) && note], "; ");
-}
-
-/** Whether a drug is no longer taken because of a reaction to it. @param {Fact} fact */
-export function isStoppedForReaction(fact) {
-  const reason = fact.topic === "Medication" && !fact.mayApply && untolerated(stopReason(fact));
-  return !!reason && (namesReaction(reason) || namesHarm(reason) || hasPhrase(reason, INTOLERANCES));
 }
 
 /** A text without clauses such as "tolerates cefalexin" and "treated with adrenaline". @param {string} text */

@@ -99,7 +99,7 @@ function contextKey(fact) {
   const valued = fact.plain.components?.filter((it) => it.value);
   const parts = valued?.map(componentKey);
   const context = `${fact.detail("site")}\0${fact.detail("specimen")}\0${fact.detail("focus")}`.toLowerCase();
-  return `{${parts ? quoted(distinct(parts).sort()) : ""}})\0${fact.isUnnamed ? sortedJson(fact.resource) : ""}\0${context}\0${fact.finding.toLowerCase()}`;
+  return `{${parts ? quoted(distinct(parts).sort()) : ""}})\0${fact.isUnnamed ? sortedJson(fact.resource) : ""}\0${context}\0${fact.finding.toLowerCase()}\0${fact.isIsolated ? fact.bestDate : ""}`;
 }
 
 /** @param {Component} part */

@@ -1,6 +1,5 @@
 // What an order for a test or a procedure is checked against: prohibitions, and what was done recently.
 
-import { objection } from "./allergens.js";
 import { specificTokens, token } from "./concept.js";
 import { saysFailure } from "./series.js";
 import { BEGINNING_WORDS_MAX, DONE, RECENT_DAYS } from "./tables.js";
@@ -67,29 +66,35 @@ export class Services {
     }
   }
 
-  /** @param {Fact} order @param {number} ordered seconds since 1970 */
-  against(order, ordered) {
-    return [...this.#prohibition(order), ...this.#repetition(order, ordered)];
+  /** The prohibition that has the order's code or its whole name. @param {Fact} order */
+  forbidding(order) {
+    return this.#prohibition(order, [...specificTokens(order.codes), words(order.name).join(" ")]);
   }
 
-  /** The beginning of a name matches too, so that "MRI" forbids "MRI brain". @param {Fact} order */
-  #prohibition(order) {
+  /** The same, or one that has the beginning of its name, as "MRI" has of "MRI brain". @param {Fact} order */
+  mayForbid(order) {
     const name = words(order.name);
     const beginnings = name.slice(0, BEGINNING_WORDS_MAX).map((_, last) => name.slice(0, last + 1).join(" "));
-    const keys = [...specificTokens(order.codes), name.join(" "), ...beginnings.reverse()];
-    const found = keys.map((it) => it && this.#forbidden.get(it)).find(Boolean);
-    return found && !forbids(order) ? [objection("prohibition", order, found)] : [];
+    return this.forbidding(order) ?? this.#prohibition(order, beginnings.reverse());
   }
 
-  /** A hospital that has placed the order knows its own tests. @param {Fact} order @param {number} ordered @returns {Finding[]} */
-  #repetition(order, ordered) {
+  /** @param {Fact} order @param {string[]} keys */
+  #prohibition(order, keys) {
+    return forbids(order) ? undefined : keys.map((it) => (it ? this.#forbidden.get(it) : undefined)).find(Boolean);
+  }
+
+  /** The last test that the order repeats. A hospital that has placed the order knows its own tests. @param {Fact} order @param {number} ordered seconds since 1970 */
+  repeated(order, ordered) {
     const own = placesOf(order);
     const lists = order.codes.flatMap((it) => sortedBy(this.#done.get(token(it)) ?? [], ([place]) => place));
     const recent = lists.flatMap(([place, list]) => (own.has(place) ? [] : lastRecent(list, order, ordered)));
-    const done = sortedBy(recent, (it) => it.at).at(-1)?.fact;
-    if (!done) return [];
-    const text = (/** @type {Wording} */ w) =>
-      w.say("{0} was done on {1} {2}", w.entry(done).name, w.date(day(done.bestDate)), done.whence(w));
-    return [{ kind: "repeatedTest", severity: "moderate", text, items: [...order.items, done.items[0]] }];
+    return sortedBy(recent, (it) => it.at).at(-1)?.fact;
   }
+}
+
+/** @param {Fact} order @param {Fact} done @returns {Finding} */
+export function repetition(order, done) {
+  const text = (/** @type {Wording} */ w) =>
+    w.say("{0} was done on {1} {2}", w.entry(done).name, w.date(day(done.bestDate)), done.whence(w));
+  return { kind: "repeatedTest", severity: "moderate", text, items: [...order.items, done.items[0]] };
 }

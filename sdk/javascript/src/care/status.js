@@ -1,7 +1,7 @@
 // An entry's status as its source gives it. No status is made up.
 
 import { conceptName } from "./concept.js";
-import { CLINICAL, CURRENT, ENTERED_IN_ERROR, FORBIDDEN, PAST, VERIFICATION } from "./tables.js";
+import { CLINICAL, CURRENT, ENTERED_IN_ERROR, FORBIDDEN, PAST, PROPOSALS, VERIFICATION } from "./tables.js";
 import { choice, inWords, texts, word } from "./values.js";
 
 /** @import { Entry, Fhir } from "./types.js" */
@@ -39,7 +39,7 @@ export function statusOf(resource, w) {
 
 /** @param {Fhir} resource @param {string} status */
 function phaseOf(resource, status) {
-  if (CURRENT.includes(status)) return "current";
+  if (CURRENT.includes(status)) return PROPOSALS.includes(resource.intent) ? "unknown" : "current";
   const hasEnded = status ? PAST.includes(status) : ![undefined, false].includes(choice(resource, "abatement"));
   return hasEnded ? "past" : "unknown";
 }

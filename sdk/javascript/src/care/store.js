@@ -3,7 +3,7 @@
 import { invalid } from "../error.js";
 import { digest } from "./digest.js";
 import { readDocument } from "./document.js";
-import { gapsOfRecord, malformed, reported, unscreened } from "./gaps.js";
+import { gapsOfRecord, looseFiles, malformed, reported, unscreened } from "./gaps.js";
 import { Item } from "./item.js";
 import { separatePatients } from "./owner.js";
 import { byAuthority, combined } from "./person.js";
@@ -65,6 +65,8 @@ export class Store {
   items = new Map();
   /** Each system's Patient, the most authoritative first. @type {Item[]} */
   registrations = [];
+  /** The Compositions of which the chart has a later version. @type {Item[]} */
+  olderDocuments = [];
   /** @type {Gap[]} */
   gaps = [];
   /** @type {import("./sources.js").Described[]} */
@@ -94,6 +96,7 @@ export class Store {
       if (first.synchronised && rest.every((it) => it.name === first.name))
         first.sheet.names.set(first.synchronised, first.name);
     for (const item of all) this.guarded(item.sheet, item.type, () => this.#add(item));
+    this.gaps.push(...looseFiles([...this.items.values(), ...this.registrations]));
     this.registrations = byAuthority(this.registrations);
     this.patient = combined(patient, this.registrations);
     this.origins = originsOf(sheets, this);
@@ -141,8 +144,8 @@ export class Store {
   /** @param {Item} item */
   #add(item) {
     item.link();
-    if (item.isOlder) return;
-    if (item.type === "Patient") this.registrations.push(item);
+    if (item.isOlder) this.#setAside(item);
+    else if (item.type === "Patient") this.registrations.push(item);
     else if (item.type === "OperationOutcome") {
       for (const gap of reported(item)) this.gaps.push(gap);
       this.notices.push(item);
@@ -154,6 +157,12 @@ export class Store {
     const known = this.items.get(item.name);
     const order = known ? later(item, known) : 1;
     if (order === undefined) item.rename();
+    else if (known) this.#setAside(order > 0 ? known : item);
     if (order === undefined || order > 0) this.items.set(item.name, item);
+  }
+
+  /** @param {Item} version one that is not current */
+  #setAside(version) {
+    if (version.type === "Composition") this.olderDocuments.push(version);
   }
 }

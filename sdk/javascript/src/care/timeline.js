@@ -1,16 +1,15 @@
 // The orders and statements of one drug, over time and over all hospitals.
 
-import { isSpecific, token } from "./concept.js";
 import { courseEnd, courseStart, supplyEnd } from "./course.js";
 import { isListed, substanceKey } from "./drugs.js";
 import { connected } from "./groups.js";
+import { provingKeys, similarKeys } from "./same-drug.js";
 import { ROLES } from "./store.js";
-import { ATC, ATC_SUBSTANCE_CHARS, STOPS, VOID } from "./tables.js";
-import { compare, ensure, items, joined, sortedBy, string, word } from "./values.js";
+import { PROPOSALS, STOPS, VOID } from "./tables.js";
+import { compare, ensure, identifierToken, items, joined, sortedBy, string, word } from "./values.js";
 import { day, instantOf, isBefore, latestOf, whenOf } from "./when.js";
 
 /** @import { Fact, Origin } from "./facts.js" */
-/** @import { Fhir } from "./types.js" */
 /** @import { Wording } from "./wording.js" */
 
 /** @param {Fact} fact */
@@ -20,46 +19,61 @@ export const isOrder = ({ topic, type }) =>
 export const confirmed = (fact) => latestOf([...fact.plain.sources.map((it) => whenOf(it.date ?? "")), fact.when]);
 /** @param {Fact} stop */
 const stopped = (stop) => whenOf(word(stop.resource.effectivePeriod?.end)) ?? confirmed(stop);
+/** Whether it is only a draft or a suggestion, so that no course has begun. @param {Fact} fact */
+export const isIdle = ({ status, resource }) => status === "draft" || PROPOSALS.includes(resource.intent);
 /** @param {Fact} fact */
-const isStop = ({ mayApply, isReplaced, type, status }) =>
-  !mayApply && !isReplaced && (STOPS.includes(status) || (type === "MedicationStatement" && status === "completed"));
+const isStop = ({ isReplaced, status }) => !isReplaced && STOPS.includes(status);
+/** @param {Fact} fact */
+const isByPractitioner = (fact) => fact.items[0].isByPractitioner;
 
 /** Sets the phases that follow from other entries or from the time `now`, and says why in a remark. @param {Fact[]} facts @param {number} now */
 export function applyTimelines(facts, now) {
   const orders = facts.filter(isOrder);
   for (const fact of orders) noteCourse(fact, now);
   replaceOrders(orders, now);
-  for (const said of timelinesOf(orders)) {
-    const last = sortedBy(said.filter(isStop), stopped).at(-1);
-    for (const fact of said)
-      if (last && fact.mayApply && ends(last, fact)) fact.remark((w) => stopRemark(last, fact, w));
-  }
+  for (const { stop, ended } of explicitStops(orders))
+    for (const fact of ended) fact.remark((w) => stopRemark(stop, fact, w));
 }
 
-/** Each drug's entries. Any shared code, name or link joins two of them. @param {Fact[]} facts */
-export function timelinesOf(facts) {
+/** The last stop of each drug, with the open entries that it certainly ends, and whether those are all. @param {Fact[]} facts */
+export function explicitStops(facts) {
   const orders = facts.filter(isOrder);
+  // What a patient or a representative writes does not end a hospital's entry, nor the other way round.
+  const byAuthors = [orders.filter(isByPractitioner), orders.filter((it) => !isByPractitioner(it))];
+  return byAuthors
+    .flatMap((some) => grouped(some, provingKeys))
+    .flatMap((said) => {
+      const stop = sortedBy(said.filter(isStop), stopped).at(-1);
+      if (!stop) return [];
+      const open = said.filter((it) => it.mayApply);
+      const ended = open.filter((it) => follows(stop, it));
+      return [{ stop, ended, isLast: ended.length === open.length }];
+    });
+}
+
+/** The groups of entries that may be of one drug. @param {Fact[]} facts */
+export const similarDrugs = (facts) => grouped(facts.filter(isOrder), similarKeys);
+
+/** A link joins two entries, and so does a key, unless only one of them is for a ward. @param {Fact[]} orders @param {(fact: Fact) => string[]} keysOf */
+function grouped(orders, keysOf) {
   const byAddress = addresses(orders);
   return connected(orders, (fact) => {
     const links = [...linksOf(fact, "priorPrescription"), ...linksOf(fact, "basedOn")];
     const linked = links.flatMap((it) => byAddress.get(it.address)?.fact ?? []).filter((it) => !isSwitch(fact, it));
-    return [fact, ...linked, ...timelineKeys(fact)];
+    return [fact, ...linked, ...keysOf(fact).map((it) => `${fact.isOfWard} ${it}`)];
   });
 }
 
-/** The codes and names under which an entry joins a timeline. @param {Fact} fact */
-export function timelineKeys({ codes, name, isUnnamed }) {
-  const own = codes.filter((it) => isSpecific(it) && !(it.system === ATC && it.code.length < ATC_SUBSTANCE_CHARS));
-  const names = [...own.map((it) => it.display ?? ""), isUnnamed ? "" : name];
-  return [...own.map(token), ...names.map(substanceKey)].filter(Boolean);
-}
+/** Whether `stop` is certainly later than the `open` entry, or is the order that it is based on. @param {Fact} stop @param {Fact} open */
+const follows = (stop, open) =>
+  isBefore(confirmed(open), stopped(stop)) ||
+  linksOf(open, "basedOn").some(({ address }) => stop.items.some((it) => it.name === address));
 
-/** Whether `stop` says that the drug is no longer taken, and is not older than the `open` entry. @param {Fact} stop @param {Fact} open */
-export function ends(stop, open) {
-  if (!isStop(stop)) return false;
-  if (linksOf(open, "basedOn").some(({ address }) => stop.items.some((it) => it.name === address))) return true;
-  const [end, taken] = [stopped(stop), confirmed(open)];
-  return end && taken ? isBefore(taken, end) : stop.type === "MedicationStatement";
+/** Whether `ended` may say that the drug of the `open` entry is no longer taken. @param {Fact} ended @param {Fact} open */
+export function mayEnd(ended, open) {
+  const isStatement = ended.type === "MedicationStatement";
+  if (!isStop(ended) && !(isStatement && ended.status === "completed")) return false;
+  return follows(ended, open) || (isStatement && !(stopped(ended) && confirmed(open)));
 }
 
 /** Whether an entry that has ended certainly did so before the `open` one was last confirmed. @param {Fact} ended @param {Fact} open */
@@ -86,12 +100,12 @@ function stopRemark(stop, open, w) {
 function noteCourse(fact, now) {
   const isCompleted = fact.status === "completed";
   const end = courseEnd(fact) ?? (isCompleted ? supplyEnd(fact) : undefined);
-  if (end === undefined) return;
+  if (end === undefined || fact.hasLapsed || isIdle(fact)) return;
   const date = (/** @type {Wording} */ w) => w.date(day(instantOf(end)));
   if (isCompleted && end >= now) {
     [fact.plain.phase, fact.mayApply] = ["current", true];
     fact.remark((w) => w.say("the course runs until {0}", date(w)));
-  } else if (fact.mayApply && end < now) fact.remark((w) => w.say("the course ended on {0}", date(w)));
+  } else if (fact.mayApply && end < now) fact.end((w) => w.say("the course ended on {0}", date(w)));
 }
 
 /** An entry is replaced once every resource behind it is the `priorPrescription` of an order that has begun. @param {Fact[]} orders @param {number} now */
@@ -101,7 +115,7 @@ function replaceOrders(orders, now) {
   const successors = new Map();
   const rank = (/** @type {Origin} */ it) => ROLES.indexOf(it.source.role);
   for (const [place, fact] of orders.entries()) {
-    if ((courseStart(fact) ?? now) > now || VOID.includes(fact.status) || fact.resource.intent === "proposal") continue;
+    if ((courseStart(fact) ?? now) > now || VOID.includes(fact.status) || isIdle(fact)) continue;
     for (const { origin, address } of linksOf(fact, "priorPrescription")) {
       const prior = byAddress.get(address);
       if (prior && prior.fact !== fact && rank(origin) <= rank(prior.origin))
@@ -115,11 +129,6 @@ function replaceOrders(orders, now) {
   }
 }
 
-/** @param {Fhir} identifier */
-const tokenOf = (identifier) =>
-  typeof identifier?.system === "string" && typeof identifier.value === "string"
-    ? `${identifier.system}|${identifier.value}`
-    : undefined;
 /** @param {Fact} fact */
 const ownOrigins = (fact) => fact.origins.filter((it) => it.item.type === fact.type);
 
@@ -128,7 +137,7 @@ const addresses = (orders) =>
   new Map(
     orders.flatMap((fact) =>
       ownOrigins(fact).flatMap((origin) => {
-        const identifiers = items(origin.item.value.identifier).flatMap((it) => tokenOf(it) ?? []);
+        const identifiers = items(origin.item.value.identifier).flatMap((it) => identifierToken(it) ?? []);
         return [...identifiers, origin.item.name].map((it) => [it, { fact, origin }]);
       }),
     ),
@@ -138,7 +147,7 @@ const addresses = (orders) =>
 const linksOf = (fact, field) =>
   ownOrigins(fact).flatMap((origin) =>
     items(origin.item.value[field])
-      .flatMap((it) => string(it?.reference) ?? tokenOf(it?.identifier) ?? [])
+      .flatMap((it) => string(it?.reference) ?? identifierToken(it?.identifier) ?? [])
       .map((address) => ({ origin, address })),
   );
 

@@ -94,6 +94,13 @@
  */
 
 /**
+ * Entries that may be worth a clinician's look. It concludes nothing, and is not for patients.
+ * @typedef {object} Comparison
+ * @property {[string, string]} rows What each side says, to be shown side by side.
+ * @property {string[]} resources The `sources[].resource` of the entries involved.
+ */
+
+/**
  * @typedef {object} Missing
  * @property {"unopened" | "tooLarge" | "notFhir" | "malformed" | "partial" | "replaced" | "notDelivered" | "unresolved" | "outdated" | "unscreened"} reason
  * @property {string} text
@@ -119,6 +126,7 @@
  * @typedef {object} Chart
  * @property {Demographics & { registrations: Registration[] }} patient The most authoritative registration is first.
  * @property {Alert[]} alerts
+ * @property {Comparison[]} [comparisons]
  * @property {Missing[]} missing
  * @property {Origin[]} sources
  * @property {Entry[]} allergies

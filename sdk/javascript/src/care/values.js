@@ -168,3 +168,9 @@ export function hasPhrase(text, phrases) {
 export const asciiLower = (text) => text.replace(/[A-Z]+/g, (it) => it.toLowerCase());
 /** @param {string} text */
 export const capitalised = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+
+/** `system|value` of an Identifier that has both. @param {Fhir} identifier */
+export const identifierToken = (identifier) =>
+  typeof identifier?.system === "string" && typeof identifier.value === "string"
+    ? `${identifier.system}|${identifier.value}`
+    : undefined;

@@ -1,18 +1,19 @@
 // Warnings against orders. This is not a drug database, so the absence of a warning proves nothing.
 
 import { invalid } from "../error.js";
-import { Allergens, isMentioned, wasStopped } from "./allergens.js";
+import { Allergens, isMentioned, objection } from "./allergens.js";
+import { quoted } from "./comparison.js";
 import { conceptName } from "./concept.js";
 import { deniedScope } from "./denials.js";
 import { ingredients, isKnown, isListedSubstance, substanceOf } from "./drugs.js";
 import { Fact } from "./facts.js";
 import { unresolved } from "./gaps.js";
 import { contentsOf } from "./names.js";
-import { forbids, Services } from "./services.js";
+import { similarKeys } from "./same-drug.js";
+import { forbids, repetition, Services } from "./services.js";
 import { DRUG_TYPES, DUPLICATES_MAX, TEST_TYPES } from "./tables.js";
-import { isOrder, timelineKeys, timelinesOf } from "./timeline.js";
+import { isOrder, similarDrugs } from "./timeline.js";
 import { target, word, words } from "./values.js";
-import { whenOf } from "./when.js";
 import { PLAIN } from "./wording.js";
 import { Writer } from "./writer.js";
 
@@ -21,25 +22,6 @@ import { Writer } from "./writer.js";
 /** @import { Wording } from "./wording.js" */
 
 const IRRELEVANT = ["VitalSign", "Immunization", "Device", "Directive", "Encounter"];
-
-/** @param {Fact[]} facts */
-export function openOrderAlerts(facts) {
-  const allergens = Allergens.current(facts);
-  /** @type {Services | undefined} */
-  let services;
-  const open = facts.filter((it) => it.mayApply);
-  return open.flatMap((order) => {
-    if (order.type === "MedicationRequest" || order.type === "MedicationStatement") return allergens.against(order);
-    if (order.type !== "ServiceRequest" || forbids(order)) return [];
-    const recorded = order.plain.sources.flatMap((it) => whenOf(it.date ?? "")?.[0] ?? []);
-    const times = recorded.length ? recorded : order.items.map((it) => it.changed());
-    services ??= new Services(facts);
-    return services.against(
-      order,
-      times.reduce((one, other) => Math.max(one, other)),
-    );
-  });
-}
 
 /** @param {Model} model @param {Fhir} resource a proposed order */
 export function check(model, resource) {
@@ -62,27 +44,34 @@ export function check(model, resource) {
 }
 
 /** @param {Model} model @param {Fact} order */
-const checkService = ({ facts, store, wording: w }, order) => ({
-  findings: new Services(facts).against(order, store.now),
-  caveats: [
+function checkService({ facts, store, wording: w }, order) {
+  const services = new Services(facts);
+  const forbidding = services.mayForbid(order);
+  const done = services.repeated(order, store.now);
+  const caveats = [
     facts.some((it) => it.type === "Flag" && it.mayApply && words(it.name).includes(words(order.name)[0])) &&
       w.say("The order is named in a flag. Read it before ordering."),
     !order.codes.length && w.say("The order has no code, so it was not compared with recent tests."),
-  ],
-});
+  ];
+  const findings = [forbidding && objection(order, forbidding), done && repetition(order, done)];
+  return { findings: findings.filter((it) => it !== undefined), caveats };
+}
 
 /** @param {Model} model @param {Fact} drug */
 function checkDrug({ facts, wording: w }, drug) {
   const [allergens, substance] = [Allergens.current(facts), substanceOf(drug)];
-  const against = allergens.against(drug);
+  const against = allergens.matching(drug).map((it) => objection(drug, it));
+  const stopped = Allergens.stopped(facts).matching(drug);
   const caveats = [
     !against.length &&
       isMentioned(substance, facts) &&
       w.say("The drug is named in a flag, a problem or the text of an allergy. Read it before ordering."),
-    !against.length &&
-      wasStopped(substance, facts) &&
-      w.say("The drug or a related one was stopped or paused. Read the reason before ordering."),
-    Allergens.ended(facts).against(drug).length > 0 &&
+    stopped.length > 0 &&
+      w.say(
+        "The drug or a related one was stopped or paused. Read the reason before ordering. {0}",
+        quoted(stopped, w),
+      ),
+    Allergens.ended(facts).matching(drug).length > 0 &&
       w.say("The drug matches an allergy that is marked inactive or resolved. Check that it no longer applies."),
     !isKnown(substance) && w.say("The order has no drug name, so only its code was compared."),
     isKnown(substance) &&
@@ -106,9 +95,9 @@ const isTaken = (fact) => isOrder(fact) && fact.mayApply && !forbids(fact) && !d
 
 /** The open entries in the timelines of the drug and its ingredients, apart from the order that it replaces. @param {Fact[]} facts @param {Fact} drug @returns {Finding[]} */
 function duplicates(facts, drug) {
-  const keys = (/** @type {Fact} */ it) => [...timelineKeys(it), ...ingredients(it.name)];
+  const keys = (/** @type {Fact} */ it) => [...similarKeys(it), ...ingredients(it.name)];
   const [own, prior] = [new Set(keys(drug)), target(word(drug.resource.priorPrescription?.reference))];
-  const same = timelinesOf(facts).filter((said) => said.flatMap(keys).some((it) => own.has(it)));
+  const same = similarDrugs(facts).filter((said) => said.flatMap(keys).some((it) => own.has(it)));
   const others = same.flat().filter((fact) => isTaken(fact) && fact.items.some((it) => it.name !== prior));
   return others.slice(0, DUPLICATES_MAX).map((other) => {
     const text = (/** @type {Wording} */ w) => {

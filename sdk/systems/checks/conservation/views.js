@@ -45,6 +45,7 @@ const SECTION_KINDS = {
 const OWN_SECTION_KINDS = {
   "Medication last dispensed or given": ["medication"],
   "Replaced orders": ["medication"],
+  "Medication that has run out or ended": ["medication"],
   "Family history and other people": ["problem"],
   "Inactive allergies": ["allergy"],
   "Ruled out": ["allergy", "problem"],
@@ -59,7 +60,7 @@ export function summaryView(document) {
   const preface = plain(composition.text?.div ?? "");
   return {
     entries: sections.flatMap((it) => kinds(it).flatMap((kind) => rows(it).map((text) => ({ kind, text })))),
-    alerts: sections.filter((it) => code(it) === ALERTS).flatMap(rows),
+    alerts: sections.filter((it) => code(it) === ALERTS || it.title === "Entries to compare").flatMap(rows),
     missing: sections.flatMap(
       (it) => /<p>This section may be incomplete\.(.*?)<\/p>/s.exec(it.text?.div ?? "")?.[1] ?? [],
     ),

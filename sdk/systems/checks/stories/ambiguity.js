@@ -1,5 +1,6 @@
 // Whether the delivered resources leave a careful reader in doubt. It knows neither the story nor the summary.
 
+import { APART } from "./contexts.js";
 import { date, referenceTo } from "./fhir.js";
 import { convert } from "./vocabulary.js";
 
@@ -14,7 +15,6 @@ export function ambiguities(sources) {
   const found = {
     "an active order beside a later stop": somePair(drugs, (a, b) => a.isOpen && !b.isOpen && b.last > a.first),
     "open orders with different doses": somePair(drugs, (a, b) => a.isOpen && b.isOpen && a.dose !== b.dose),
-    "an active course after its last day": drugs.some((it) => it.isOpen && it.last < date(0) && it.hasEnd),
     "an allergy both active and ended": somePair(ofType(/Allergy/).map(allergy), (a, b) => a.isOpen !== b.isOpen),
     // The error may be the result, or only the copy.
     "a final result with a copy in error": somePair(ofType(/Observation/).map(result), (a, b) => a.isOpen !== b.isOpen),
@@ -33,7 +33,12 @@ function newest(resources) {
 function medications(resources) {
   const replaced = resources.map((it) => it.priorPrescription?.reference);
   return resources
-    .filter((it) => it.resourceType.startsWith("Medication") && !replaced.includes(referenceTo(it).reference))
+    .filter(
+      (it) =>
+        it.resourceType.startsWith("Medication") &&
+        !it.id.endsWith(APART) &&
+        !replaced.includes(referenceTo(it).reference),
+    )
     .map(medication);
 }
 
@@ -44,11 +49,10 @@ function medication(resource) {
   const first = (period?.start ?? resource.authoredOn ?? resource.dateAsserted).slice(0, 10);
   return {
     key: (resource.medicationCodeableConcept ?? resource.contained[0].code).coding.at(-1).code,
-    isOpen: resource.status === "active" || period?.end > date(0),
+    isOpen: period?.end ? period.end > date(0) && resource.status !== "stopped" : resource.status === "active",
     dose: quantity ? convert(quantity.value, quantity.unit, "mg") : Number(dosage?.text.match(/[\d.]+/)),
     first,
     last: period?.end ?? first,
-    hasEnd: Boolean(period?.end),
   };
 }
 

@@ -2,6 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { mkdirSync, utimesSync, writeFileSync } from "node:fs";
+import { LISTED } from "./contexts.js";
 import { referenceTo } from "./fhir.js";
 
 /** @import { Chance } from "./chance.js" */
@@ -47,13 +48,32 @@ export function exportOf(deliveries, ehr, pass) {
  * @param {string} directory @param {import("./fhir.js").Ehr} ehr @param {any[][]} charts @param {number} pass @param {Chance} dice
  */
 export function writeExport(directory, ehr, charts, pass, dice) {
-  const shuffled = charts.map(dice.shuffled);
+  const isOfSummary = (it) => it.resourceType === "Composition" || it.id.endsWith(LISTED);
+  const shuffled = charts.map((chart) => dice.shuffled(chart.filter((it) => !isOfSummary(it))));
+  const files = ehr.hasDocuments ? shuffled.flatMap(documents) : filesByType(shuffled.flat());
   mkdirSync(directory, { recursive: true });
-  for (const [name, text] of ehr.hasDocuments ? shuffled.flatMap(documents) : filesByType(shuffled.flat())) {
+  for (const [name, text] of [...files, ...charts.flatMap((it) => summaries(it, ehr))]) {
     writeFileSync(`${directory}/${name}`, text);
     utimesSync(`${directory}/${name}`, pass, pass);
   }
 }
+
+/** Each version of a summary is a FHIR document in a file of its own. */
+const summaries = (chart, ehr) =>
+  chart
+    .filter((it) => it.resourceType === "Composition")
+    .map((summary) => {
+      const resources = [summary, ...chart.filter((it) => it.id === summary.id + LISTED)];
+      const entry = resources.map((resource) => ({
+        fullUrl: ehr.hasDocuments ? referenceTo(resource).reference : undefined,
+        resource,
+      }));
+      const bundle = { resourceType: "Bundle", type: "document", entry };
+      return [
+        `${summary.id}-${summary.meta?.versionId ?? 1}.json`,
+        JSON.stringify(bundle, ehr.hasDocuments ? withUrns : undefined),
+      ];
+    });
 
 const filesByType = (resources) =>
   [...new Set(resources.map((it) => it.resourceType))].map((type) => [

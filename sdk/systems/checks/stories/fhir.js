@@ -20,6 +20,11 @@ const SYSTEMS = {
   allergy: "http://snomed.info/sct",
   result: "http://loinc.org",
 };
+/** Every drug has these, so none of them may join two drugs. */
+const CLASS_CODES = [
+  { system: "https://formulary.example/class", code: "100", display: "Prescription drugs" },
+  { system: "http://www.whocc.no/atc", code: "V03AX" },
+];
 const TODAY = new Date().setUTCHours(9, 0, 0, 0);
 
 /** @param {number} day Counted from today. */
@@ -32,7 +37,7 @@ export const referenceTo = ({ resourceType, id }) => ({ reference: `${resourceTy
 export const ucum = (value, unit) => ({ value, unit, system: "http://unitsofmeasure.org", code: unit });
 /** @param {import("./vocabulary.js").Item} item @param {number} style */
 export const concept = ({ topic, code, names }, style) => ({
-  coding: [{ system: SYSTEMS[topic], code }],
+  coding: [...(topic === "drug" ? CLASS_CODES : []), { system: SYSTEMS[topic], code }],
   text: names[style],
 });
 

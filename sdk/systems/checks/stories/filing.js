@@ -1,5 +1,6 @@
 // Which EHR files each event of a story, and under which registration.
 
+import { contexts } from "./contexts.js";
 import { documents } from "./ehr-documents.js";
 import { events } from "./ehr-events.js";
 import { versions } from "./ehr-versions.js";
@@ -33,7 +34,7 @@ const registration = (ehr, id, given = "Pat") => ({
 export function filed(id, story, home, dice) {
   const transfer = story.find((it) => it.kind === "transfer");
   if (!transfer) return writesOf(home, id, story, dice);
-  // A laboratory corrects its own results, also after the patient has left.
+  // A hospital corrects its own results and documents, also after the patient has left.
   const isAtHome = (it) => it.kind === "merge" || (it.sampled ?? it.day) < transfer.day;
   const [before, after] = [story.filter(isAtHome), story.filter((it) => it !== transfer && !isAtHome(it))];
   const next = dice.pick(EHRS.filter((it) => it.hospital !== home.hospital));
@@ -53,6 +54,7 @@ function writesOf(ehr, id, story, dice) {
   const writes = (merge ? [patient, duplicate] : [patient]).map((resource) => ({ ehr, resource }));
   const file = {
     ...ehr.file,
+    ...contexts,
     merge: () => [{ ...duplicate, active: false, link: [{ type: "replaced-by", other: referenceTo(patient) }] }],
     twin(event, desk) {
       const twin = registration(ehr, `${id}-twin`, "Sam");

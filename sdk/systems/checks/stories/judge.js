@@ -1,6 +1,6 @@
 // Compares a summary with the truth. It imports nothing from the product.
 
-import { convert, ITEMS } from "./vocabulary.js";
+import { convert, ISOLATES, ITEMS } from "./vocabulary.js";
 
 /** @import { Item } from "./vocabulary.js" */
 /** @typedef {{ kind: "missing" | "not current" | "wrong value", item?: Item, line?: string }} Difference */
@@ -11,24 +11,34 @@ const QUANTITY = /(\d+(?:\.\d+)?) ?((?:mmol|mcg|mg|ug|kg|g)(?:\/d?l)?)\b/gi;
 const names = (text, item) => item.names.some((it) => new RegExp(`\\b${it}\\b`, "i").test(text));
 
 /**
- * `wrong` has the differences that no doubt names, and `excused` the others.
+ * `wrong` has the differences that no doubt or comparison names, and `excused` the others.
+ * `untrueWarnings` are about an allergy or a result that no longer holds, and `untrueStops` about a drug that is still taken.
  * @param {ReturnType<typeof import("./truth.js").truthOf>} truth @param {import("./summary.js").Reading} reading
- * @returns {{ wrong: Difference[], excused: Difference[], doubts: string[] }}
+ * @returns {{ wrong: Difference[], excused: Difference[], doubts: string[], untrueWarnings: string[], untrueStops: string[], isCompared: boolean }}
  */
-export function judge(truth, { lines, alerts, notices }) {
+export function judge(truth, { lines, alerts, comparisons, notices }) {
   const all = differences(truth, lines);
-  const doubts = [...notices, ...alerts.filter((it) => !isWarning(it))];
-  const isExcused = ({ item }) => item && doubts.some((it) => names(it, item) || TYPES[item.topic].test(it));
+  const others = alerts.filter((it) => !isWarning(it));
+  const doubts = [...notices, ...others];
+  const isExcused = ({ item }) =>
+    item && [...doubts, ...comparisons].some((it) => names(it, item) || TYPES[item.topic].test(it));
+  const untrueWarnings = alerts.filter((it) => isWarning(it) && !isTrueWarning(it, truth));
   return {
     wrong: all.filter((it) => !isExcused(it)),
     excused: all.filter(isExcused),
-    doubts: [...doubts, ...alerts.filter((it) => isWarning(it) && !isTrueWarning(it, truth))],
+    doubts: [...doubts, ...untrueWarnings],
+    untrueWarnings,
+    untrueStops: others.filter(
+      (alert) => !named(alert, "drug").length || named(alert, "drug").some((it) => truth.has(it)),
+    ),
+    isCompared: comparisons.length > 0,
   };
 }
 
 function differences(truth, lines) {
-  const shown = lines.map(({ topic, text }) => ({
-    item: ITEMS.find((it) => it.topic === topic && names(text.split(":")[0], it)),
+  const claims = lines.filter(({ text }) => !ISOLATES.some((it) => text.startsWith(it.organism)));
+  const shown = claims.map(({ topic, text }) => ({
+    item: ITEMS.find((it) => it.topic === topic && names(text.split(":")[0], it) && text.includes(it.organism ?? "")),
     line: text,
   }));
   const absent = [...truth.keys()].filter((item) => !shown.some((it) => it.item === item));

@@ -1,10 +1,20 @@
 // What really happened to a patient: dated clinical events, with no knowledge of FHIR.
 
-import { ALLERGENS, BLOOD_GROUP, COURSES, CULTURE, DRUGS, SUSCEPTIBILITY, TESTS } from "./vocabulary.js";
+import {
+  ALLERGENS,
+  BLOOD_GROUP,
+  COURSES,
+  CULTURE,
+  DRUGS,
+  ISOLATES,
+  STEROID,
+  SUSCEPTIBILITY,
+  TESTS,
+} from "./vocabulary.js";
 
 /**
  * `day` counts from today, so it is negative. `value` is a dose in mg or a result. A course lasts `until` a day.
- * A correction or retraction is about the sample of the day `sampled`. A susceptibility is that of an `organism`.
+ * A correction, retraction, replacement or withdrawal is about the sample or document of the day `sampled`. A susceptibility is that of an `organism`.
  * @typedef {{ kind: string, day: number, item?: import("./vocabulary.js").Item, value?: number | string,
  *   until?: number, sampled?: number, organism?: string }} Event
  */
@@ -16,6 +26,9 @@ const plots = (items, ...texts) => texts.map((it) => ({ items, kinds: it.split("
 const PLAIN_PLOTS = [plots(DRUGS, "start"), plots(ALLERGENS, "allergy"), plots(TESTS, "result result result")].flat();
 const PLOTS = [
   ...plots(DRUGS, "start change", "start change change", "start stop", "start change stop", "start stop restart"),
+  ...plots(DRUGS, "listing replacement", "listing withdrawal", "start ward-order"),
+  ...plots([STEROID], "start other-form"),
+  ...plots([undefined], "isolate isolate"),
   ...plots(COURSES, "running-course", "finished-course"),
   ...plots(ALLERGENS, "allergy resolution", "allergy refutation", "relative", "twin"),
   ...plots(TESTS, "result correction", "result result correction", "result result retraction"),
@@ -54,6 +67,13 @@ function told(dice, item, kinds, days) {
     result: (day) => ({ sampled: day }),
     correction: () => ({ sampled: dice.pick(sampleDays) }),
     retraction: () => ({ sampled: dice.pick(sampleDays) }),
+    listing: () => ({ sampled: days[0] }),
+    replacement: () => ({ sampled: days[0] }),
+    withdrawal: () => ({ sampled: days[0] }),
+    isolate(day) {
+      const isolate = ISOLATES[days.indexOf(day)];
+      return { item: isolate, sampled: day, value: dice.pick(isolate.values), organism: isolate.organism };
+    },
     susceptibility: () => ({
       item: SUSCEPTIBILITY,
       day: days[0] + 1,

@@ -3,7 +3,7 @@
 /**
  * `lines` claim that something is current. `notices` are the reasons why the summary is incomplete, and the remarks
  * that put a line in doubt.
- * @typedef {{ lines: { topic: string, text: string }[], alerts: string[], notices: string[] }} Reading
+ * @typedef {{ lines: { topic: string, text: string }[], alerts: string[], comparisons: string[], notices: string[] }} Reading
  */
 
 const TOPICS = {
@@ -12,7 +12,7 @@ const TOPICS = {
   Results: "result",
   "Vital signs": "result",
 };
-const DOUBTING_REMARK = /\bbut (stopped|not taken|completed)|the course ended on/;
+const DOUBTING_REMARK = /\bbut (stopped|not taken)/;
 const ENTITIES = { lt: "<", gt: ">", amp: "&", quot: '"', apos: "'", "#39": "'" };
 
 const plain = (html) => html.replace(/<[^>]*>/g, "").replace(/&(#?\w+);/g, (all, name) => ENTITIES[name] ?? all);
@@ -31,6 +31,7 @@ export function readingOf(document) {
   return {
     lines,
     alerts: items("Alerts"),
+    comparisons: items("Entries to compare"),
     notices: [...(incomplete < 0 ? [] : preface.slice(incomplete)), ...remarks],
   };
 }

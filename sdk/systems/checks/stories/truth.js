@@ -4,7 +4,7 @@
 
 const BEGINS = ["start", "change", "restart", "running-course", "allergy"];
 const ENDS = ["stop", "resolution", "refutation"];
-const MEASURES = ["result", "correction", "susceptibility"];
+const MEASURES = ["result", "correction", "susceptibility", "isolate"];
 
 /**
  * Each current drug and allergy, and each test that has a valid result, with the event that gives its dose or value.

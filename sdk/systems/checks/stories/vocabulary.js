@@ -4,7 +4,7 @@
  * `names` has one name for each EHR. `doses` are in mg. `values` are in the first of the `units`, and the last one
  * is `critical` if the test has such a value.
  * @typedef {{ topic: "drug" | "allergy" | "result", code: string, names: string[], doses?: number[], perDay?: number,
- *   values?: (number | string)[], units?: string[], critical?: number, category?: string }} Item
+ *   values?: (number | string)[], units?: string[], critical?: number, category?: string, organism?: string }} Item
  */
 
 const drug = (code, names, doses, perDay = 1) => ({ topic: "drug", code, names, doses, perDay });
@@ -20,6 +20,9 @@ export const DRUGS = [
   drug("10582", ["levothyroxine", "Synthroid", "L-thyroxine"], [0.05, 0.075, 0.1]),
   drug("4603", ["furosemide", "Lasix", "Frusemide"], [20, 40, 80], 2),
 ];
+
+/** A drug that is also given as eye drops. @type {Item} */
+export const STEROID = drug("8638", ["prednisolone", "Millipred", "PREDNISOLONE"], [5, 10, 20]);
 
 /** Drugs that are taken for a fixed number of days. @type {Item[]} */
 export const COURSES = [
@@ -59,8 +62,23 @@ export const SUSCEPTIBILITY = test(
   ["Sensitive", "Resistant"],
 );
 
+/** One test of two organisms. @type {Item[]} */
+export const ISOLATES = ["Proteus mirabilis", "Serratia marcescens"].map((organism) =>
+  test("18895-3", ["Ceftriaxone", "CRO", "Ceftriaxone"], ["Sensitive", "Resistant"], undefined, { organism }),
+);
+
 /** @type {Item[]} */
-export const ITEMS = [...DRUGS, ...COURSES, ...ALLERGENS, ...TESTS, BLOOD_GROUP, CULTURE, SUSCEPTIBILITY];
+export const ITEMS = [
+  ...DRUGS,
+  STEROID,
+  ...ISOLATES,
+  ...COURSES,
+  ...ALLERGENS,
+  ...TESTS,
+  BLOOD_GROUP,
+  CULTURE,
+  SUSCEPTIBILITY,
+];
 
 const SCALES = { mg: 1, mcg: 0.001, ug: 0.001, g: 1e3, kg: 1e6, "mg/l": 1, "mg/dl": 10, "g/l": 1e3, "g/dl": 1e4 };
 

@@ -1,4 +1,4 @@
-//! What a reader must see first: conflicts between sources, warnings against orders, critical results.
+//! What a reader must see first: doubt about identity, warnings against orders, critical results and explicit stops.
 
 use std::collections::BTreeSet;
 
@@ -35,7 +35,7 @@ pub(super) struct Alert<'a> {
     pub(super) severity: Severity,
     pub(super) text: String,
     #[serde(rename = "resources", serialize_with = "names")]
-    implicated: Vec<&'a Item>,
+    pub(super) implicated: Vec<&'a Item>,
 }
 
 impl<'a> Alert<'a> {
@@ -83,6 +83,6 @@ fn distinct(items: &[&Item]) -> Vec<String> {
     items.iter().map(|it| it.name()).filter(|it| seen.insert(it.clone())).collect()
 }
 
-fn names<S: Serializer>(items: &[&Item], serializer: S) -> Result<S::Ok, S::Error> {
+pub(super) fn names<S: Serializer>(items: &[&Item], serializer: S) -> Result<S::Ok, S::Error> {
     serializer.collect_seq(distinct(items))
 }

@@ -6,13 +6,13 @@ use serde_json::Value;
 
 use super::alert::{Alert, Kind, Severity};
 use super::conflicts::is_denial;
-use super::drugs::{Mark, allergen_marks, drug_marks, has_phrase, is_listed, is_non_drug};
+use super::containers::is_of_past_visit;
+use super::drugs::{
+    Mark, allergen_marks, drug_marks, has_phrase, identifying_marks, is_listed, is_non_drug,
+};
 use super::entry::{Entry, Source};
 use super::names::{Contents, of_target};
-use super::reactions::{
-    is_omission, is_reaction, is_severe, is_stopped_for_reaction, names_harm, stop_reason,
-    untolerated,
-};
+use super::reactions::{is_omission, is_reaction, is_severe, names_harm, stop_reason, untolerated};
 use super::status::{ENTERED_IN_ERROR, FORBIDDEN, Phase};
 use super::text::{Code, codes, concept_name, joined};
 use super::topic::Topic;
@@ -23,6 +23,8 @@ use crate::tables::{MATCHES_MAX, VAGUE};
 pub(super) struct Allergens<'e, 'a> {
     entries: Vec<&'e Entry<'a>>,
     by_mark: BTreeMap<Mark, Vec<usize>>,
+    /// The same for the marks that identify what a source has asserted.
+    by_identity: BTreeMap<Mark, Vec<usize>>,
     /// Allergies that have neither a name nor a code of a known class.
     pub(super) unknown: usize,
     /// Allergies that have a name, which may be that of any drug.
@@ -40,16 +42,29 @@ pub(super) struct Substance {
 
 impl<'e, 'a> Allergens<'e, 'a> {
     pub(super) fn of(all: &'e [Entry<'a>]) -> Self {
-        Self::among(all.iter().filter(|it| it.status.may_apply() || is_past_reaction(it)))
+        let counts = |entry: &Entry<'_>| entry.status.may_apply() || is_past_reaction(entry);
+        Self::among(all.iter().filter(|entry| counts(entry) && speaks_against_drugs(entry)))
     }
 
     /// Inactive and resolved allergies. Converted documents give these statuses to allergies that still apply.
     pub(super) fn ended(all: &'e [Entry<'a>]) -> Self {
-        Self::among(all.iter().filter(|it| it.topic == Topic::Allergy && has_ended(it)))
+        Self::among(
+            all.iter().filter(|it| it.topic == Topic::Allergy && has_ended(it) && !is_denial(it)),
+        )
     }
 
-    fn among(candidates: impl Iterator<Item = &'e Entry<'a>>) -> Self {
-        let entries = Vec::from_iter(candidates.filter(|it| speaks_against_drugs(it)));
+    /// Drugs that were stopped or paused with a reason. Only a reader can tell whether that is a reaction.
+    pub(super) fn stopped(all: &'e [Entry<'a>]) -> Self {
+        Self::among(all.iter().filter(|entry| {
+            entry.topic == Topic::Medication
+                && (has_ended(entry) || entry.status.text == "on hold")
+                && !stop_reason(entry).is_empty()
+        }))
+    }
+
+    fn among(entries: impl Iterator<Item = &'e Entry<'a>>) -> Self {
+        let entries = Vec::from_iter(entries);
+        let mut by_identity = BTreeMap::<Mark, Vec<usize>>::new();
         let (mut by_mark, mut unknown) = (BTreeMap::<Mark, Vec<usize>>::new(), 0);
         let (mut unlisted, mut has_drugs) = (0, false);
         for (place, entry) in entries.iter().enumerate() {
@@ -64,6 +79,16 @@ impl<'e, 'a> Allergens<'e, 'a> {
             } else if !is_non_drug && !substance.is_listed() {
                 unlisted += 1;
             }
+            // The words of a problem or a flag do not assert an allergy. Only their codes do.
+            let asserted = match entry.topic {
+                Topic::Allergy | Topic::Medication => {
+                    substance.names.iter().map(|name| untolerated(name)).collect()
+                }
+                _ => Vec::new(),
+            };
+            for mark in identifying_marks(&substance.codes, &asserted) {
+                by_identity.entry(mark).or_default().push(place);
+            }
             if entry.topic != Topic::Medication && substance.needs_notes() {
                 substance.names.push(entry.detail("note"));
                 substance.names.extend(
@@ -75,19 +100,36 @@ impl<'e, 'a> Allergens<'e, 'a> {
                 by_mark.entry(mark).or_default().push(place);
             }
         }
-        Self { entries, by_mark, unknown, unlisted, has_drugs }
+        Self { entries, by_mark, by_identity, unknown, unlisted, has_drugs }
     }
 
-    /// One alert for each entry that speaks against the drug.
-    pub(super) fn against(&self, drug: &Entry<'a>) -> Vec<Alert<'a>> {
+    /// The entries that may speak against the drug.
+    pub(super) fn matching(&self, drug: &Entry<'_>) -> Vec<&'e Entry<'a>> {
+        self.found(drug, &[&self.by_mark, &self.by_identity])
+    }
+
+    /// Those of them that certainly name it or its class.
+    pub(super) fn naming(&self, drug: &Entry<'_>) -> Vec<&'e Entry<'a>> {
+        self.found(drug, &[&self.by_identity])
+    }
+
+    fn found(
+        &self,
+        drug: &Entry<'_>,
+        indexes: &[&BTreeMap<Mark, Vec<usize>>],
+    ) -> Vec<&'e Entry<'a>> {
         if drug.status.text.starts_with(FORBIDDEN) || self.entries.is_empty() {
             return Vec::new();
         }
         let substance = Substance::of(drug);
-        let marks = drug_marks(&substance.codes, &substance.names);
-        let lists = marks.iter().filter_map(|it| self.by_mark.get(it));
-        let places = BTreeSet::from_iter(lists.flat_map(|it| it.iter().take(MATCHES_MAX)));
-        places.into_iter().map(|place| alert(drug, self.entries[*place])).collect()
+        let mut places = BTreeSet::<usize>::new();
+        for mark in drug_marks(&substance.codes, &substance.names) {
+            for list in indexes.iter().filter_map(|index| index.get(&mark)) {
+                places.extend(list.iter().take(MATCHES_MAX));
+            }
+        }
+        let found = places.into_iter().map(|place| self.entries[place]);
+        found.filter(|entry| !std::ptr::eq(entry.resource, drug.resource)).collect()
     }
 }
 
@@ -123,18 +165,6 @@ impl Substance {
         let texts =
             Vec::from_iter(entries.iter().filter(|it| it.status.may_apply()).flat_map(said));
         !allergen_marks(&[], &texts).is_disjoint(&drug_marks(&self.codes, &self.names))
-    }
-
-    /// Whether it, or a drug of its class, was stopped or paused with a reason. No list has all the words for a reaction.
-    pub(super) fn was_stopped(&self, entries: &[Entry<'_>]) -> bool {
-        let marks = drug_marks(&self.codes, &self.names);
-        let is_stopped = |it: &&Entry<'_>| {
-            it.topic == Topic::Medication
-                && (has_ended(it) || it.status.text == "on hold")
-                && !stop_reason(it).is_empty()
-        };
-        let mut stopped = entries.iter().filter(is_stopped).map(Self::of);
-        stopped.any(|it| !allergen_marks(&it.codes, &it.names).is_disjoint(&marks))
     }
 
     /// Whether more than its code can be compared.
@@ -180,15 +210,14 @@ fn has_ended(entry: &Entry<'_>) -> bool {
 /// The episode resolves, and the allergy that caused it stays.
 fn is_past_reaction(entry: &Entry<'_>) -> bool {
     has_ended(entry)
-        && ((entry.topic == Topic::Problem && is_severe(entry)) || is_stopped_for_reaction(entry))
+        && entry.topic == Topic::Problem
+        && (is_of_past_visit(entry) || is_severe(entry))
 }
 
 fn speaks_against_drugs(entry: &Entry<'_>) -> bool {
     match entry.topic {
         Topic::Allergy => !is_denial(entry),
-        Topic::Medication => {
-            entry.status.text.starts_with(FORBIDDEN) || is_stopped_for_reaction(entry)
-        }
+        Topic::Medication => entry.status.text.starts_with(FORBIDDEN),
         Topic::Other => {
             entry.kind == "AdverseEvent"
                 && entry.resource.get("suspectEntity").is_some()
@@ -200,18 +229,16 @@ fn speaks_against_drugs(entry: &Entry<'_>) -> bool {
     }
 }
 
-fn alert<'a>(drug: &Entry<'a>, against: &Entry<'a>) -> Alert<'a> {
+/// `against` is an allergy, a reaction or a prohibition.
+pub(super) fn objection<'a>(drug: &Entry<'a>, against: &Entry<'a>) -> Alert<'a> {
     let verb = if drug.kind == "MedicationStatement" { "is taken" } else { "is ordered" };
     let who = Source::listed(&against.sources, " and ", |_, who| who.to_owned());
     let ended = if has_ended(against) { against.status.text.clone() } else { String::new() };
     let note =
         if Substance::of(against).needs_notes() { against.detail("note") } else { String::new() };
-    let (kind, remarks) = match against.topic {
-        _ if is_stopped_for_reaction(against) => {
-            (Kind::Allergy, joined([ended, stop_reason(against)], "; "))
-        }
-        Topic::Medication => (Kind::Prohibition, against.status.text.clone()),
-        _ => (
+    let (kind, remarks) = match against.resource["doNotPerform"] == true {
+        true => (Kind::Prohibition, against.status.text.clone()),
+        false => (
             Kind::Allergy,
             joined(
                 [ended, against.status.certainty.clone(), note]

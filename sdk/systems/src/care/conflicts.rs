@@ -1,4 +1,4 @@
-//! Where entries contradict each other. All of them stay in the chart, and an alert names them.
+//! Where entries may contradict each other. All of them stay in the chart. Only an explicit stop of a drug raises an alert.
 
 mod critical;
 mod denials;
@@ -7,10 +7,10 @@ mod retractions;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::alert::{Alert, Kind, Severity};
-use super::course;
+use super::comparison::Comparison;
+use super::containers::is_of_past_visit;
 use super::drugs::{is_among, substance_key, words};
-use super::entry::{Entry, Source};
+use super::entry::Entry;
 use super::groups::connected;
 use super::measurement::Measurement;
 use super::series::{Series, has_value};
@@ -18,17 +18,17 @@ use super::status::Phase;
 use super::text::{Code, joined};
 use super::timeline::confirmed;
 use super::topic::Topic;
-use super::when::{When, day, day_of};
+use super::when::When;
 use crate::resource::word;
-use crate::tables::{ALLERGY_KINDS, QUOTED_MAX};
+use crate::tables::ALLERGY_KINDS;
 pub(super) use critical::critical_results;
 pub(super) use denials::{denials, is_denial};
-pub(super) use medication::of_drugs;
+pub(super) use medication::{of_drugs, stop_alerts};
 pub(super) use retractions::retractions;
 
 /// Among the allergies or the problems.
-pub(super) fn standing<'a>(entries: &[Entry<'a>]) -> Vec<Alert<'a>> {
-    let named = entries.iter().filter(|it| !it.is_unnamed());
+pub(super) fn standing<'a>(entries: &[Entry<'a>]) -> Vec<Comparison<'a>> {
+    let named = entries.iter().filter(|it| !it.is_unnamed() && !it.is_replaced);
     connected(named.collect(), |it| keys(it)).iter().filter_map(|it| disagreement(it)).collect()
 }
 
@@ -52,7 +52,7 @@ fn substance_codes(allergy: &Entry<'_>, system: &str) -> String {
     joined(BTreeSet::from_iter(allergy.codes.iter().filter(names_substance).map(Code::token)), " ")
 }
 
-fn disagreement<'a>(said: &[&Entry<'a>]) -> Option<Alert<'a>> {
+fn disagreement<'a>(said: &[&Entry<'a>]) -> Option<Comparison<'a>> {
     let (open, ended): (Vec<_>, Vec<_>) =
         said.iter().copied().partition(|it| it.status.may_apply());
     let start = open.iter().map(|it| it.when()).min()?;
@@ -60,7 +60,7 @@ fn disagreement<'a>(said: &[&Entry<'a>]) -> Option<Alert<'a>> {
         let end = When::parse(word(it.resource, "abatementDateTime"));
         end.zip(start).is_some_and(|(end, start)| end.is_before(&start))
     };
-    let ended = ended.into_iter().filter(|it| !is_earlier_episode(it));
+    let ended = ended.into_iter().filter(|it| !is_earlier_episode(it) && !is_of_past_visit(it));
     let newest = open.iter().map(|it| confirmed(it)).max()?;
     let is_later =
         |it: &Entry<'_>| newest.zip(confirmed(it)).is_some_and(|(open, end)| open.is_before(&end));
@@ -68,8 +68,10 @@ fn disagreement<'a>(said: &[&Entry<'a>]) -> Option<Alert<'a>> {
         from_other_systems(&open, ended, |it| it.status.phase == Phase::Refuted || is_later(it));
     let risks = open.iter().map(|it| it.detail("criticality").replace("unable-to-assess", ""));
     let risks_differ = BTreeSet::from_iter(risks.filter(|it| !it.is_empty())).len() > 1;
-    let sides = if opposed.is_empty() { open.split_at(1) } else { (&open[..], &opposed[..]) };
-    (risks_differ || !opposed.is_empty()).then(|| alert(Severity::Moderate, sides, stance))
+    if opposed.is_empty() {
+        return risks_differ.then(|| Comparison::among(&open));
+    }
+    Some(Comparison::of(&open, &opposed))
 }
 
 /// A system's own entry that has ended is history beside its open one, unless it `contradicts` that anyway.
@@ -85,19 +87,8 @@ fn from_other_systems<'e, 'a>(
     ended.filter(is_new).collect()
 }
 
-fn stance(entry: &Entry<'_>) -> String {
-    let status =
-        if entry.status.text.is_empty() { "listed".to_owned() } else { entry.status.text.clone() };
-    let risk = Some(entry.detail("criticality"))
-        .filter(|it| !it.is_empty())
-        .map(|it| format!("criticality {it}"));
-    let dose = entry.dose.iter().filter(|_| entry.status.may_apply()).cloned();
-    let reason = (!entry.status.may_apply()).then(|| entry.detail("status reason"));
-    joined([status].into_iter().chain(risk).chain(dose).chain(reason), ", ")
-}
-
 /// Two sources with different values for one moment.
-pub(super) fn of_results<'a>(series: &Series<'a>) -> Vec<Alert<'a>> {
+pub(super) fn of_results<'a>(series: &Series<'a>) -> Vec<Comparison<'a>> {
     let mut by_moment = BTreeMap::<_, Vec<&Entry<'a>>>::new();
     for entry in series.latest.iter().filter(|it| has_value(it) && it.when().is_some()) {
         by_moment.entry(entry.when()).or_default().push(entry);
@@ -108,7 +99,7 @@ pub(super) fn of_results<'a>(series: &Series<'a>) -> Vec<Alert<'a>> {
             BTreeSet::from_iter(said.iter().flat_map(|it| it.items()).map(|it| &it.source));
         sources.len() > 1 && BTreeSet::from_iter(said.iter().map(|it| amounts(it))).len() > 1
     });
-    differing.map(|said| alert(Severity::Moderate, said.split_at(1), value)).collect()
+    differing.map(|said| Comparison::among(&said)).collect()
 }
 
 /// The values in the units of their series.
@@ -119,43 +110,4 @@ fn amounts(entry: &Entry<'_>) -> Vec<String> {
         None => it.value.to_lowercase(),
     };
     parts.map(amount).collect()
-}
-
-fn value(entry: &Entry<'_>) -> String {
-    let parts = entry.components.iter().map(|it| it.measurement.value.clone());
-    joined([entry.measurement.value.clone()].into_iter().chain(parts), " / ")
-}
-
-/// `Gout: active at A, but resolved at B and refuted at C`.
-fn alert<'a>(
-    severity: Severity,
-    (one, other): (&[&Entry<'a>], &[&Entry<'a>]),
-    stance: impl Fn(&Entry<'a>) -> String,
-) -> Alert<'a> {
-    let (mut sides, mut last_name, mut more) = (Vec::new(), None, 0);
-    for side in [one, other] {
-        let mut quotes = Vec::new();
-        for entry in side.iter().copied().take(QUOTED_MAX) {
-            let name = Some(entry.name.to_ascii_lowercase());
-            let label = if name == last_name { String::new() } else { format!("{}:", entry.name) };
-            last_name = name;
-            let whence = Source::whence(&entry.sources);
-            quotes.push(joined([label, stance(entry), whence, date_if_ended(entry)], " "));
-        }
-        more += side.len() - quotes.len();
-        sides.push(quotes.join(" and "));
-    }
-    let more = (more > 0).then(|| format!(". Other entries that differ: {more}"));
-    let text = sides.join(", but ") + &more.unwrap_or_default();
-    Alert::new(Kind::Conflict, severity, text, one.iter().chain(other).flat_map(|it| it.items()))
-}
-
-/// Tells an old order from a recent one. FHIR does not say when an order was stopped, so this is the entry's own date.
-fn date_if_ended(entry: &Entry<'_>) -> String {
-    let date = entry.best_date();
-    if entry.topic != Topic::Medication || entry.status.may_apply() || date.is_empty() {
-        return String::new();
-    }
-    let until = course::end(entry).map(|it| format!(", end date {}", day_of(it)));
-    format!("(entry dated {}{})", day(date), until.unwrap_or_default())
 }

@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::entry::Entry;
 use super::series::has_value;
-use super::status::Phase;
 use super::text::joined;
 use super::topic::Topic;
 use super::when::When;
@@ -57,7 +56,7 @@ fn replace_versions(entries: &mut [Entry<'_>]) {
                 joined([entries[place].values(), entries[place].status.text.clone()], ", ")
             );
             entries[newest].remarks.push(replaced);
-            replace(&mut entries[place]);
+            entries[place].replace("replaced by a later version".to_owned());
         }
     }
 }
@@ -104,14 +103,4 @@ fn stage(entry: &Entry<'_>) -> Option<usize> {
 /// Whether it is the version that synchronisation has kept inside a result that is preliminary again.
 fn is_reopened(entry: &Entry<'_>) -> bool {
     entry.resource["id"] == REOPENED_ID
-}
-
-/// It is then neither plotted nor alerted on.
-fn replace(entry: &mut Entry<'_>) {
-    (entry.is_replaced, entry.status.phase) = (true, Phase::Past);
-    entry.remarks.push("replaced by a later version".to_owned());
-    let parts = entry.components.iter_mut().map(|it| &mut it.measurement);
-    for measurement in parts.chain([&mut entry.measurement]) {
-        (measurement.quantity, measurement.critical) = (None, false);
-    }
 }

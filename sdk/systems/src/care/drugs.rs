@@ -8,7 +8,7 @@ use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
 
 use super::text::{Code, joined};
-use crate::tables::{COMPOUND_ENDS, NAME_LETTERS_MIN, STEM_LETTERS_MIN};
+use crate::tables::{ATC_SUBSTANCE_CHARS, COMPOUND_ENDS, NAME_LETTERS_MIN, STEM_LETTERS_MIN};
 
 static TABLE: LazyLock<Table> = LazyLock::new(|| {
     serde_json::from_str(include_str!("../../definitions/drug-classes.json"))
@@ -75,6 +75,8 @@ impl From<String> for Words {
 pub(super) enum Mark {
     Code(String),
     Word(String),
+    /// A whole name, as [`substance_key`] gives it.
+    Name(String),
     Class(&'static str),
 }
 
@@ -179,9 +181,32 @@ pub(super) fn allergen_marks(codes: &[Code], names: &[String]) -> BTreeSet<Mark>
     marks
 }
 
+/// Whether a code names a product or a substance. One of another system may as well name a class.
+pub(super) fn names_drug(code: &Code) -> bool {
+    let is_of_substance = code.system == Code::ATC && code.code.len() >= ATC_SUBSTANCE_CHARS;
+    code.is_specific() && (code.system == Code::RXNORM || is_of_substance)
+}
+
+/// Those marks that identify it: a standard code, a class or substance of the table, or its whole name.
+pub(super) fn identifying_marks(codes: &[Code], names: &[String]) -> BTreeSet<Mark> {
+    let mut marks = allergen_marks(codes, names);
+    marks.retain(|mark| matches!(mark, Mark::Class(_)));
+    for code in codes {
+        if names_drug(code) || (code.system == Code::SNOMED && code.is_specific()) {
+            marks.insert(Mark::Code(code.token()));
+        }
+    }
+    for name in names {
+        marks.extend(ingredients(name).into_iter().map(Mark::Word));
+        marks.extend(Some(substance_key(name)).filter(|key| !key.is_empty()).map(Mark::Name));
+    }
+    marks
+}
+
 /// Those of a drug: the same, every word and pair of words in its names, and the wider classes that it belongs to.
 pub(super) fn drug_marks(codes: &[Code], names: &[String]) -> BTreeSet<Mark> {
     let mut marks = allergen_marks(codes, names);
+    marks.extend(identifying_marks(codes, names));
     for name in names {
         let name = Vec::from_iter(letters(name).iter().map(|it| stem(it).to_owned()));
         marks.extend(name.windows(1).chain(name.windows(2)).map(|it| Mark::Word(it.join(" "))));

@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::measurement::{Component, Measurement};
 use super::names::{self, Contents};
-use super::status::Status;
+use super::status::{Phase, Status};
 use super::text::{Code, Detail, Writer, codes, in_words, joined, other_name, stem};
 use super::topic::Topic;
 use super::when::When;
@@ -59,7 +59,16 @@ pub(super) struct Entry<'a> {
     /// The finding that a result belongs to, such as the organism of a susceptibility.
     #[serde(skip)]
     pub(super) finding: String,
-    /// Whether a later order or version has taken its place.
+    /// Whether it is a susceptibility whose organism is not the value of a result. It then says nothing about another day's.
+    #[serde(skip)]
+    pub(super) is_isolated: bool,
+    /// Whether it is an order for a hospital stay, which says nothing about a drug at home.
+    #[serde(skip)]
+    pub(super) is_of_ward: bool,
+    /// Whether its course, its visit, its list or its document has ended it, whatever its status says.
+    #[serde(skip)]
+    pub(super) has_lapsed: bool,
+    /// Whether a later order, version or document has taken its place.
     #[serde(skip)]
     pub(super) is_replaced: bool,
     /// Whether a corrected result with another time may be a later version of it.
@@ -119,6 +128,9 @@ impl<'a> Entry<'a> {
             details,
             remarks: Vec::new(),
             finding: String::new(),
+            is_isolated: false,
+            is_of_ward: false,
+            has_lapsed: false,
             is_replaced: false,
             may_be_corrected: false,
             flaws: parts::flaws(&item.value),
@@ -126,6 +138,26 @@ impl<'a> Entry<'a> {
             topic,
             resource,
             writer,
+        }
+    }
+
+    /// It no longer applies, whatever its status says.
+    pub(super) fn end(&mut self) {
+        if self.status.may_apply() {
+            self.status.phase = Phase::Past;
+        }
+        self.has_lapsed = true;
+    }
+
+    /// It is then neither plotted nor alerted on.
+    pub(super) fn replace(&mut self, remark: String) {
+        self.end();
+        self.is_replaced = true;
+        self.remarks.push(remark);
+        let parts = self.components.iter_mut().map(|component| &mut component.measurement);
+        for measurement in parts.chain([&mut self.measurement]) {
+            measurement.quantity = None;
+            measurement.critical = false;
         }
     }
 

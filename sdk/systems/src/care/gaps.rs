@@ -34,7 +34,21 @@ pub(super) fn gaps(entries: &[Entry<'_>]) -> Vec<Missing> {
             }
         }
     }
-    gaps.into_values().collect()
+    let mut all = Vec::from_iter(gaps.into_values());
+    for entry in entries.iter().filter(|entry| has_unread_document(entry)) {
+        let kinds = if entry.topic == Topic::Note { &[][..] } else { &[entry.kind] };
+        let sheets = entry.items().filter_map(|item| item.sheet.as_ref());
+        all.extend(sheets.map(|sheet| Missing::unread(sheet, kinds)));
+    }
+    all
+}
+
+/// One attachment that was read is enough, because servers send a document in several formats. A coded report's PDF repeats it.
+fn has_unread_document(entry: &Entry<'_>) -> bool {
+    entry.status.may_apply()
+        && entry.attachments.iter().any(|attachment| !attachment.absent)
+        && !entry.attachments.iter().any(|attachment| attachment.is_read)
+        && entry.resource.get("result").is_none()
 }
 
 fn lacking<'a>(entry: &Entry<'a>) -> Vec<(String, &'a str)> {

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
+use super::containers::Containers;
 use super::entry::{Entry, is_administrative};
 use super::panels::Panels;
 use super::text::Writer;
@@ -20,6 +21,7 @@ pub(super) fn entries(chart: &Chart, wanted: impl Fn(Topic) -> bool) -> Vec<Entr
     let mut used = used_devices(chart);
     used.extend(authoring_devices(chart));
     let (panels, mut merged) = (Panels::of(chart), BTreeMap::<String, Entry<'_>>::new());
+    let containers = Containers::of(chart);
     for item in chart.items.values() {
         let writer = Writer { chart, container: &item.value };
         // A contained Device is an instrument, or is described by the statement that contains it.
@@ -32,6 +34,7 @@ pub(super) fn entries(chart: &Chart, wanted: impl Fn(Topic) -> bool) -> Vec<Entr
                 continue;
             };
             let mut entry = placed(Entry::new(writer, item, resource, topic), &panels);
+            containers.add_context(&mut entry);
             let (sources, flaws) =
                 (std::mem::take(&mut entry.sources), std::mem::take(&mut entry.flaws));
             let kept = merged.entry(identity(&entry)).or_insert(entry);
@@ -44,6 +47,7 @@ pub(super) fn entries(chart: &Chart, wanted: impl Fn(Topic) -> bool) -> Vec<Entr
         entry.sources.sort_by_cached_key(|it| (it.role, Reverse(When::parse(it.date)), it.record));
         entry.flaws.sort();
         entry.flaws.dedup();
+        containers.add_state(entry);
     }
     entries.sort_by_cached_key(|it| Reverse(it.when()));
     corrections::apply(&mut entries);
@@ -59,6 +63,7 @@ fn placed<'a>(mut entry: Entry<'a>, panels: &Panels<'_>) -> Entry<'a> {
         entry.topic = Topic::OtherPerson;
     }
     entry.finding = panels.finding(writer.chart, resource);
+    entry.is_isolated = panels.is_isolated(writer.chart, resource);
     if !entry.finding.is_empty() {
         entry.remarks.push(format!("belongs to {}", entry.finding));
     }

@@ -5,12 +5,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::Serialize;
 
 use super::alert::Alert;
+use super::comparison::Comparison;
 use super::entry::Entry;
+use super::open_orders::Review;
 use super::person::Person;
 use super::series::{Series, series};
 use super::status::ENTERED_IN_ERROR;
 use super::topic::Topic;
-use super::{conflicts, gaps, merging, warnings};
+use super::{conflicts, gaps, merging};
 use crate::chart::{Chart, Missing, Origin};
 
 #[derive(Serialize)]
@@ -18,6 +20,8 @@ use crate::chart::{Chart, Missing, Origin};
 pub(crate) struct Model<'a> {
     pub(super) patient: Person<'a>,
     pub(super) alerts: Vec<Alert<'a>>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) comparisons: Vec<Comparison<'a>>,
     pub(super) missing: Vec<Missing>,
     pub(super) sources: &'a [Origin],
     pub(super) allergies: Vec<Entry<'a>>,
@@ -42,8 +46,8 @@ impl<'a> Model<'a> {
         let (entered_in_error, entries): (Vec<_>, Vec<_>) = merging::entries(chart, |_| true)
             .into_iter()
             .partition(|it| it.status.text == ENTERED_IN_ERROR);
-        let mut alerts = warnings::of_open_orders(&entries);
-        alerts.extend(conflicts::retractions(&entries, &entered_in_error));
+        let Review { mut alerts, mut comparisons, .. } = Review::of(&entries);
+        comparisons.extend(conflicts::retractions(&entries, &entered_in_error));
         let missing =
             BTreeSet::from_iter(chart.missing().iter().cloned().chain(gaps::gaps(&entries)));
         let mut by_topic = BTreeMap::<Topic, Vec<Entry<'a>>>::new();
@@ -56,19 +60,21 @@ impl<'a> Model<'a> {
         let [results, vital_signs] = [Topic::Result, Topic::VitalSign].map(|it| series(take(it)));
         let patient = Person::of(chart);
         alerts.extend(patient.alerts());
-        alerts.extend([&allergies, &problems].into_iter().flat_map(|it| conflicts::standing(it)));
-        alerts.extend(conflicts::of_drugs(&medications, chart.now));
-        alerts.extend(
-            [&allergies, &problems, &medications].into_iter().flat_map(|it| conflicts::denials(it)),
-        );
+        alerts.extend(conflicts::stop_alerts(&medications));
         let all_series = Vec::from_iter(results.iter().chain(&vital_signs));
         alerts.extend(conflicts::critical_results(&all_series));
-        alerts.extend(all_series.into_iter().flat_map(conflicts::of_results));
-        alerts.sort_by(|one, other| {
-            (one.severity, one.kind, &one.text).cmp(&(other.severity, other.kind, &other.text))
-        });
+        alerts.sort_by(|one, other| (one.kind, &one.text).cmp(&(other.kind, &other.text)));
+        comparisons.extend(patient.comparisons());
+        for entries in [&allergies, &problems] {
+            comparisons.extend(conflicts::standing(entries));
+            comparisons.extend(conflicts::denials(entries));
+        }
+        comparisons.extend(conflicts::of_drugs(&medications, chart.now));
+        comparisons.extend(conflicts::denials(&medications));
+        comparisons.extend(all_series.into_iter().flat_map(conflicts::of_results));
         Self {
             patient,
+            comparisons: Comparison::beside(comparisons, &alerts),
             alerts,
             missing: missing.into_iter().collect(),
             sources: &chart.origins,

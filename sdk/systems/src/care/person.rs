@@ -7,6 +7,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::alert::{Alert, Kind, Severity};
+use super::comparison::Comparison;
 use super::entry::Source;
 use super::given_names;
 use super::text::{Writer, clean, human_name, joined};
@@ -64,11 +65,28 @@ impl<'a> Person<'a> {
         Self { combined: Demographics::of(combined), registrations }
     }
 
+    /// What patients enter raises no alert against a hospital's registration.
     pub(super) fn alerts(&self) -> Vec<Alert<'a>> {
-        let born = self.difference("date of birth", |it| &it.birth_date);
-        let gender =
-            self.difference("gender", |it| if it.gender == "unknown" { "" } else { &it.gender });
+        let [born, gender] = Field::ALL.map(|field| self.difference(field));
         [self.death(), born, gender, self.numbers(), self.names()].into_iter().flatten().collect()
+    }
+
+    /// Where a patient's own entry differs from the hospitals'.
+    pub(super) fn comparisons(&self) -> Vec<Comparison<'a>> {
+        let mut all = Vec::new();
+        for field in Field::ALL {
+            let given = field.given_in(self.registrations.iter());
+            let (of_hospitals, own): (Vec<_>, Vec<_>) =
+                given.iter().copied().partition(|it| it.source.item.is_by_practitioner());
+            if of_hospitals.is_empty() || own.is_empty() || field.agrees(&given) {
+                continue;
+            }
+            let rows = [of_hospitals, own]
+                .map(|side| format!("{}: {}", field.heading(), joined(field.quotes(&side), "; ")));
+            let implicated = given.iter().map(|registration| registration.source.item).collect();
+            all.push(Comparison { rows, implicated });
+        }
+        all
     }
 
     fn death(&self) -> Option<Alert<'a>> {
@@ -138,23 +156,65 @@ impl<'a> Person<'a> {
             .then(|| Alert::new(Kind::Identity, Severity::High, text.to_owned(), differing))
     }
 
-    /// Two registrations that differ in this may be of two people. `1960` and `1960-02-03` do not differ.
-    fn difference(&self, label: &str, field: impl Fn(&Demographics) -> &str) -> Option<Alert<'a>> {
-        let given =
-            Vec::from_iter(self.registrations.iter().filter(|it| !field(&it.said).is_empty()));
-        let longest = given.iter().map(|it| field(&it.said)).max_by_key(|it| it.len())?;
-        let differs = given.iter().any(|it| !longest.starts_with(field(&it.said)));
-        let mut said = BTreeSet::from_iter(
-            given.iter().map(|it| format!("{} {}", field(&it.said), it.whence("at"))),
-        );
+    /// Two registrations that differ in this may be of two people.
+    fn difference(&self, field: Field) -> Option<Alert<'a>> {
+        let has_hospital = self.registrations.first()?.source.item.is_by_practitioner();
+        let leading = self.registrations.iter();
+        let given = field
+            .given_in(leading.filter(|it| it.source.item.is_by_practitioner() == has_hospital));
+        let mut said = field.quotes(&given);
         let text = format!(
-            "The patient's {label} is {}, but {}. Check that all records are of one person.",
+            "The patient's {} is {}, but {}. Check that all records are of one person.",
+            field.heading().to_lowercase(),
             said.pop_first().unwrap_or_default(),
             joined(said, " and ")
         );
-        differs.then(|| {
+        (!field.agrees(&given)).then(|| {
             Alert::new(Kind::Identity, Severity::High, text, given.iter().map(|it| it.source.item))
         })
+    }
+}
+
+/// What two registrations of one person have in common.
+#[derive(Clone, Copy)]
+enum Field {
+    BirthDate,
+    Gender,
+}
+
+impl Field {
+    const ALL: [Self; 2] = [Self::BirthDate, Self::Gender];
+
+    fn heading(self) -> &'static str {
+        match self {
+            Self::BirthDate => "Date of birth",
+            Self::Gender => "Gender",
+        }
+    }
+
+    fn value<'r>(self, registration: &'r Registration<'_>) -> &'r str {
+        match self {
+            Self::BirthDate => &registration.said.birth_date,
+            Self::Gender => &registration.said.gender,
+        }
+    }
+
+    fn given_in<'r, 'a>(
+        self,
+        registrations: impl Iterator<Item = &'r Registration<'a>>,
+    ) -> Vec<&'r Registration<'a>> {
+        registrations.filter(|one| !matches!(self.value(one), "" | "unknown")).collect()
+    }
+
+    /// `1960` and `1960-02-03` do not differ.
+    fn agrees(self, given: &[&Registration<'_>]) -> bool {
+        let values = given.iter().map(|one| self.value(one));
+        let longest = values.max_by_key(|value| value.len()).unwrap_or_default();
+        given.iter().all(|one| longest.starts_with(self.value(one)))
+    }
+
+    fn quotes(self, given: &[&Registration<'_>]) -> BTreeSet<String> {
+        given.iter().map(|one| format!("{} {}", self.value(one), one.whence("at"))).collect()
     }
 }
 

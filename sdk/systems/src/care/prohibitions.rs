@@ -2,9 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::alert::{Alert, Kind, Severity};
 use super::drugs::words;
-use super::entry::{Entry, Source};
+use super::entry::Entry;
 use super::topic::Topic;
 use crate::tables::BEGINNING_WORDS_MAX;
 
@@ -21,20 +20,26 @@ impl<'e, 'a> Prohibitions<'e, 'a> {
         Self(open.flat_map(|it| keys(it).into_iter().map(move |key| (key, it))).collect())
     }
 
-    pub(super) fn against(&self, order: &Entry<'a>) -> Option<Alert<'a>> {
-        let found =
-            order_keys(order).iter().find_map(|it| self.0.get(it)).filter(|_| !forbids(order))?;
-        let who = Source::listed(&found.sources, " and ", |_, who| who.to_owned());
-        let text = format!(
-            "{} is ordered, and {who} noted: {}, {}",
-            order.name, found.name, found.status.text
-        );
-        Some(Alert::new(
-            Kind::Prohibition,
-            Severity::High,
-            text,
-            order.items().chain(found.items()),
-        ))
+    /// The prohibition that has the order's code or its whole name.
+    pub(super) fn forbidding(&self, order: &Entry<'_>) -> Option<&'e Entry<'a>> {
+        let name = Vec::from_iter(words(&order.name)).join(" ");
+        self.first(order, order.tokens().chain([name]))
+    }
+
+    /// The same, or one that has the beginning of its name, as "MRI" has of "MRI brain".
+    pub(super) fn may_forbid(&self, order: &Entry<'_>) -> Option<&'e Entry<'a>> {
+        let name = Vec::from_iter(words(&order.name).take(BEGINNING_WORDS_MAX));
+        let beginnings = (1..=name.len()).rev().map(|length| name[..length].join(" "));
+        self.forbidding(order).or_else(|| self.first(order, beginnings))
+    }
+
+    fn first(
+        &self,
+        order: &Entry<'_>,
+        keys: impl Iterator<Item = String>,
+    ) -> Option<&'e Entry<'a>> {
+        let found = keys.filter(|key| !key.is_empty()).find_map(|key| self.0.get(&key).copied());
+        found.filter(|_| !forbids(order))
     }
 }
 
@@ -46,12 +51,4 @@ fn forbids(entry: &Entry<'_>) -> bool {
 fn keys(entry: &Entry<'_>) -> Vec<String> {
     let name = Vec::from_iter(words(&entry.name).skip_while(|it| it == "no")).join(" ");
     entry.tokens().chain((!entry.is_unnamed()).then_some(name)).collect()
-}
-
-/// An order's codes, its name and the beginnings of its name, so that "MRI" forbids "MRI brain".
-fn order_keys(order: &Entry<'_>) -> Vec<String> {
-    let name = Vec::from_iter(words(&order.name));
-    let lengths =
-        (1..=name.len()).rev().filter(|it| *it <= BEGINNING_WORDS_MAX || *it == name.len());
-    order.tokens().chain(lengths.map(|it| name[..it].join(" "))).collect()
 }

@@ -3,10 +3,9 @@
 use super::drugs::{has_phrase, ingredients, words};
 use super::entry::Entry;
 use super::text::joined;
-use super::topic::Topic;
 use crate::tables::{
-    ALLERGY_STATUS, CAUSES, HARMS, INTOLERANCES, OMISSIONS, OWN, REACTIONS, REMEDIES, REPORTED,
-    SEVERE, STOPPED, TOLERATED,
+    ALLERGY_STATUS, CAUSES, HARMS, OMISSIONS, OWN, REACTIONS, REMEDIES, REPORTED, SEVERE, STOPPED,
+    TOLERATED,
 };
 
 pub(super) fn is_reaction(entry: &Entry<'_>) -> bool {
@@ -41,16 +40,6 @@ pub(super) fn is_omission(entry: &Entry<'_>) -> bool {
 pub(super) fn stop_reason(entry: &Entry<'_>) -> String {
     let note = Some(entry.detail("note")).filter(|it| has_phrase(it, STOPPED));
     joined([entry.detail("status reason"), note.unwrap_or_default()], "; ")
-}
-
-/// Whether a drug is no longer taken because of a reaction to it.
-pub(super) fn is_stopped_for_reaction(entry: &Entry<'_>) -> bool {
-    let is_reason = |reason: String| {
-        names_reaction(&reason) || names_harm(&reason) || has_phrase(&reason, INTOLERANCES)
-    };
-    entry.topic == Topic::Medication
-        && !entry.status.may_apply()
-        && is_reason(untolerated(&stop_reason(entry)))
 }
 
 /// A text without clauses such as "tolerates cefalexin" and "treated with adrenaline".

@@ -39,7 +39,7 @@ impl<'e, 'a> Done<'e, 'a> {
     }
 
     /// The last test that `order` repeats at the time `ordered`. A hospital that has placed the order knows its own tests.
-    pub(super) fn against(&self, order: &Entry<'a>, ordered: i64) -> Option<Alert<'a>> {
+    pub(super) fn repeated(&self, order: &Entry<'a>, ordered: i64) -> Option<&'e Entry<'a>> {
         let own_places =
             BTreeSet::from_iter(order.sources.iter().map(|it| it.role.called(it.organisation)));
         let own_names = BTreeSet::from_iter(order.sources.iter().map(|it| it.resource.as_str()));
@@ -54,20 +54,15 @@ impl<'e, 'a> Done<'e, 'a> {
                     .take_while(|(at, _)| ordered - at <= RECENT_DAYS * DAY_S)
                     .find(|(_, done)| !fulfils(done))
             });
-        let (_, done) = last.max_by_key(|(at, _)| *at)?;
-        let text = format!(
-            "{} was done on {} {}",
-            done.name,
-            day(done.best_date()),
-            Source::whence(&done.sources)
-        );
-        Some(Alert::new(
-            Kind::RepeatedTest,
-            Severity::Moderate,
-            text,
-            order.items().chain(done.items().take(1)),
-        ))
+        last.max_by_key(|(at, _)| *at).map(|(_, done)| *done)
     }
+}
+
+pub(super) fn repetition<'a>(order: &Entry<'a>, done: &Entry<'a>) -> Alert<'a> {
+    let whence = Source::whence(&done.sources);
+    let text = format!("{} was done on {} {whence}", done.name, day(done.best_date()));
+    let implicated = order.items().chain(done.items().take(1));
+    Alert::new(Kind::RepeatedTest, Severity::Moderate, text, implicated)
 }
 
 /// A test that gave no value is a reason to repeat it.

@@ -116,7 +116,9 @@ fn test_of(entry: &Entry<'_>, usages: &BTreeMap<Vec<String>, Usage>) -> Vec<Stri
         "{:?}",
         (entry.kind, entry.is_by_practitioner(), Vec::from_iter(own_codes), name, parts)
     );
-    [standard, vec![key, unnamed], context.to_vec(), vec![entry.finding.to_lowercase()]].concat()
+    let own_day = if entry.is_isolated { entry.best_date() } else { "" };
+    let finding = vec![entry.finding.to_lowercase(), own_day.to_owned()];
+    [standard, vec![key, unnamed], context.to_vec(), finding].concat()
 }
 
 fn component_key(component: &Component) -> String {

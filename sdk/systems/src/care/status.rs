@@ -5,7 +5,7 @@ use serde_json::Value;
 
 use super::text::{choice, concept_name, in_words};
 use crate::resource::{texts, word};
-use crate::tables::{CLINICAL, CURRENT, PAST, VERIFICATION};
+use crate::tables::{CLINICAL, CURRENT, PAST, PROPOSALS, VERIFICATION};
 pub(super) use crate::tables::{ENTERED_IN_ERROR, FORBIDDEN};
 
 /// Whether an entry applies today. A reader must treat `Unknown` as possibly current.
@@ -79,7 +79,7 @@ fn coded(concept: &Value, known: impl Fn(&str) -> Option<String>) -> String {
 fn phase(resource: &Value, status: &str) -> Phase {
     let has_abated = choice(resource, "abatement").is_some_and(|(_, it)| *it != false);
     if CURRENT.contains(&status) {
-        Phase::Current
+        if PROPOSALS.contains(&word(resource, "intent")) { Phase::Unknown } else { Phase::Current }
     } else if PAST.contains(&status) || (status.is_empty() && has_abated) {
         Phase::Past
     } else {

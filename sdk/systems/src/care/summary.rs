@@ -91,10 +91,10 @@ fn written(section: &Section, model: &Model<'_>) -> Option<Value> {
     };
     let code = section.code.map_or_else(|| json!({"text": section.title}), loinc);
     let mut written = json!({"title": section.title, "code": code, "text": narrative(&body)});
-    if section.entries.is_empty() {
+    if section.lines.is_empty() {
         written["emptyReason"] =
             json!({"coding": [{"system": EMPTY_REASONS, "code": "unavailable"}]});
-    } else {
+    } else if !section.entries.is_empty() {
         written["entry"] = section.entries.iter().map(|it| json!({"reference": it})).collect();
     }
     Some(written)

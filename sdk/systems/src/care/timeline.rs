@@ -1,5 +1,7 @@
 //! The orders and statements of one drug, over time and over all hospitals.
 
+mod same_drug;
+
 use std::collections::BTreeMap;
 
 use serde_json::Value;
@@ -9,60 +11,89 @@ use super::drugs::{is_listed, substance_key};
 use super::entry::{Entry, Source};
 use super::groups::connected;
 use super::status::Phase;
-use super::text::{Code, joined};
+use super::text::joined;
 use super::topic::Topic;
 use super::when::{When, day, day_of};
-use crate::resource::{items, word};
-use crate::tables::{ATC_SUBSTANCE_CHARS, STOPS, VOID};
+use crate::resource::{identifier_token, items, word};
+use crate::tables::{PROPOSALS, STOPS, VOID};
+use same_drug::proving_keys;
+pub(super) use same_drug::similar_keys;
+
+/// The last stop of a drug. The numbers are places among the entries.
+pub(super) struct ExplicitStop {
+    pub(super) stop: usize,
+    /// The open entries that it certainly ends.
+    pub(super) ended: Vec<usize>,
+    /// Whether those are all open entries of the drug.
+    pub(super) is_last: bool,
+}
 
 /// Sets the phases that follow from other entries or from the time `now`, and says why in a remark.
 pub(super) fn apply(entries: &mut [Entry<'_>], now: i64) {
     entries.iter_mut().filter(|it| is_order(it)).for_each(|it| note_course(it, now));
     replace_orders(entries, now);
-    for places in timelines(entries) {
-        let stops = places.iter().copied().filter(|it| is_stop(&entries[*it]));
-        let Some(last) = stops.max_by_key(|it| stopped(&entries[*it])) else { continue };
-        for place in places {
-            if entries[place].status.may_apply() && ends(&entries[last], &entries[place]) {
-                let remark = stop_remark(&entries[last], &entries[place]);
-                entries[place].remarks.push(remark);
-            }
+    for found in explicit_stops(entries) {
+        for place in found.ended {
+            let remark = stop_remark(&entries[found.stop], &entries[place]);
+            entries[place].remarks.push(remark);
         }
     }
 }
 
-/// The places of each drug's entries. Any shared code, name or link joins two of them.
-pub(super) fn timelines(entries: &[Entry<'_>]) -> Vec<Vec<usize>> {
-    let orders = (0..entries.len()).filter(|it| is_order(&entries[*it]));
-    let by_address = addresses(entries);
+pub(super) fn explicit_stops(entries: &[Entry<'_>]) -> Vec<ExplicitStop> {
+    let mut found = Vec::new();
+    // What a patient or a representative writes does not end a hospital's entry, nor the other way round.
+    for is_of_hospital in [true, false] {
+        let is_wanted = |entry: &Entry<'_>| entry.is_by_practitioner() == is_of_hospital;
+        for mut places in grouped(entries, is_wanted, proving_keys) {
+            let stops = places.iter().copied().filter(|place| is_stop(&entries[*place]));
+            let Some(stop) = stops.max_by_key(|place| stopped(&entries[*place])) else { continue };
+            places.retain(|place| entries[*place].status.may_apply());
+            let open = places.len();
+            places.retain(|place| follows(&entries[stop], &entries[*place]));
+            found.push(ExplicitStop { stop, is_last: places.len() == open, ended: places });
+        }
+    }
+    found
+}
+
+/// The places of the entries that may be of one drug.
+pub(super) fn similar_drugs(entries: &[Entry<'_>]) -> Vec<Vec<usize>> {
+    grouped(entries, |_| true, similar_keys)
+}
+
+/// A link joins two wanted orders, and so does a key, unless only one of them is for a ward.
+fn grouped(
+    entries: &[Entry<'_>],
+    is_wanted: impl Fn(&Entry<'_>) -> bool,
+    keys: fn(&Entry<'_>) -> Vec<String>,
+) -> Vec<Vec<usize>> {
+    let is_wanted = |entry: &Entry<'_>| is_order(entry) && is_wanted(entry);
+    let orders = (0..entries.len()).filter(|place| is_wanted(&entries[*place]));
+    let by_address = addresses(entries, is_wanted);
     connected(orders.collect(), |&place| {
         let entry = &entries[place];
         let linked = ["priorPrescription", "basedOn"].into_iter().flat_map(|it| links(entry, it));
         let linked = linked.filter_map(|(_, it)| Some(by_address.get(&it)?.0));
         let places = linked.filter(|it| !is_switch(entry, &entries[*it])).chain([place]);
-        places.map(|it| format!("#{it}")).chain(keys(entry)).collect()
+        let keys = keys(entry).into_iter().map(|key| format!("{} {key}", entry.is_of_ward));
+        places.map(|it| format!("#{it}")).chain(keys).collect()
     })
 }
 
-/// The codes and names under which an entry joins a timeline.
-pub(super) fn keys(entry: &Entry<'_>) -> Vec<String> {
-    let is_class = |it: &Code| it.system == Code::ATC && it.code.len() < ATC_SUBSTANCE_CHARS;
-    let codes = entry.codes.iter().filter(|it| it.is_specific() && !is_class(it));
-    let displays = codes.clone().map(|it| it.display.as_str());
-    let names = displays.chain((!entry.is_unnamed()).then_some(entry.name.as_str()));
-    codes.map(Code::token).chain(names.map(substance_key)).filter(|it| !it.is_empty()).collect()
+/// Whether `stop` is certainly later than the `open` entry, or is the order that it is based on.
+fn follows(stop: &Entry<'_>, open: &Entry<'_>) -> bool {
+    stopped(stop).zip(confirmed(open)).is_some_and(|(stop, open)| open.is_before(&stop))
+        || links(open, "basedOn")
+            .any(|(_, address)| stop.sources.iter().any(|own| own.resource == address))
 }
 
-/// Whether `stop` says that the drug is no longer taken, and is not older than the `open` entry.
-pub(super) fn ends(stop: &Entry<'_>, open: &Entry<'_>) -> bool {
-    let is_statement = stop.kind == "MedicationStatement";
-    let is_based_on =
-        links(open, "basedOn").any(|(_, it)| stop.sources.iter().any(|own| own.resource == it));
-    is_stop(stop)
-        && (is_based_on
-            || stopped(stop)
-                .zip(confirmed(open))
-                .map_or(is_statement, |(stop, open)| open.is_before(&stop)))
+/// Whether `ended` may say that the drug of the `open` entry is no longer taken.
+pub(super) fn may_end(ended: &Entry<'_>, open: &Entry<'_>) -> bool {
+    let is_statement = ended.kind == "MedicationStatement";
+    let is_undated = stopped(ended).is_none() || confirmed(open).is_none();
+    (is_stop(ended) || (is_statement && ended.status.text == "completed"))
+        && (follows(ended, open) || (is_statement && is_undated))
 }
 
 /// Whether an entry that has ended certainly did so before the `open` one was last confirmed.
@@ -89,11 +120,13 @@ pub(super) fn is_order(entry: &Entry<'_>) -> bool {
         && !matches!(entry.kind, "MedicationDispense" | "MedicationAdministration")
 }
 
+/// Whether it is only a draft or a suggestion, so that no course has begun.
+pub(super) fn is_idle(entry: &Entry<'_>) -> bool {
+    entry.status.text == "draft" || PROPOSALS.contains(&word(entry.resource, "intent"))
+}
+
 fn is_stop(entry: &Entry<'_>) -> bool {
-    let is_over = entry.kind == "MedicationStatement" && entry.status.text == "completed";
-    !entry.status.may_apply()
-        && !entry.is_replaced
-        && (is_over || STOPS.contains(&&*entry.status.text))
+    !entry.is_replaced && STOPS.contains(&&*entry.status.text)
 }
 
 fn stopped(stop: &Entry<'_>) -> Option<When> {
@@ -119,6 +152,9 @@ fn stop_remark(stop: &Entry<'_>, open: &Entry<'_>) -> String {
 
 /// Many systems call an order completed as soon as it is sent or dispensed.
 fn note_course(entry: &mut Entry<'_>, now: i64) {
+    if entry.has_lapsed || is_idle(entry) {
+        return;
+    }
     let end = course::end(entry);
     if entry.status.text == "completed" {
         if let Some(end) = end.or_else(|| course::end_of_supply(entry)).filter(|it| *it >= now) {
@@ -126,19 +162,18 @@ fn note_course(entry: &mut Entry<'_>, now: i64) {
             entry.remarks.push(format!("the course runs until {}", day_of(end)));
         }
     } else if let Some(end) = end.filter(|it| *it < now && entry.status.may_apply()) {
+        entry.end();
         entry.remarks.push(format!("the course ended on {}", day_of(end)));
     }
 }
 
 /// An entry is replaced once every resource behind it is the `priorPrescription` of an order that has begun.
 fn replace_orders(entries: &mut [Entry<'_>], now: i64) {
-    let by_address = addresses(entries);
+    let by_address = addresses(entries, is_order);
     let mut successors = BTreeMap::<usize, BTreeMap<usize, usize>>::new();
     for (place, entry) in entries.iter().enumerate().filter(|(_, it)| is_order(it)) {
         let has_begun = course::start(entry).is_none_or(|it| it.start <= now);
-        let counts = has_begun
-            && !VOID.contains(&&*entry.status.text)
-            && entry.resource["intent"] != "proposal";
+        let counts = has_begun && !VOID.contains(&&*entry.status.text) && !is_idle(entry);
         for (source, address) in links(entry, "priorPrescription").filter(|_| counts) {
             let Some(&(prior, at)) = by_address.get(&address) else { continue };
             if prior != place && source.role <= entries[prior].sources[at].role {
@@ -151,20 +186,22 @@ fn replace_orders(entries: &mut [Entry<'_>], now: i64) {
             by.len() == entries[prior].sources.len() && entries[prior].status.may_apply();
         let Some(next) = by.into_values().min().filter(|_| is_whole) else { continue };
         let remark = format!("replaced by {}", entries[next].name);
-        let entry = &mut entries[prior];
-        (entry.is_replaced, entry.status.phase) = (true, Phase::Past);
-        entry.remarks.push(remark);
+        entries[prior].replace(remark);
     }
 }
 
 /// The place of each order and of its source, by `Type/id` and by identifier.
-fn addresses(entries: &[Entry<'_>]) -> BTreeMap<String, (usize, usize)> {
+fn addresses(
+    entries: &[Entry<'_>],
+    is_wanted: impl Fn(&Entry<'_>) -> bool,
+) -> BTreeMap<String, (usize, usize)> {
     let mut all = BTreeMap::new();
-    for (place, entry) in entries.iter().enumerate().filter(|(_, it)| is_order(it)) {
+    for (place, entry) in entries.iter().enumerate().filter(|(_, it)| is_wanted(it)) {
         for (at, source) in
             entry.sources.iter().enumerate().filter(|(_, it)| it.item.kind() == entry.kind)
         {
-            let identifiers = items(&source.item.value["identifier"]).iter().filter_map(token);
+            let identifiers =
+                items(&source.item.value["identifier"]).iter().filter_map(identifier_token);
             all.extend(identifiers.chain([source.resource.clone()]).map(|it| (it, (place, at))));
         }
     }
@@ -177,16 +214,12 @@ fn links<'e, 'a>(
     field: &'e str,
 ) -> impl Iterator<Item = (&'e Source<'a>, String)> {
     let address = |it: &Value| {
-        it["reference"].as_str().map(str::to_owned).or_else(|| token(&it["identifier"]))
+        it["reference"].as_str().map(str::to_owned).or_else(|| identifier_token(&it["identifier"]))
     };
     let own = entry.sources.iter().filter(|it| it.item.kind() == entry.kind);
     own.flat_map(move |source| {
         items(&source.item.value[field]).iter().filter_map(address).map(move |it| (source, it))
     })
-}
-
-fn token(identifier: &Value) -> Option<String> {
-    Some(format!("{}|{}", identifier["system"].as_str()?, identifier["value"].as_str()?))
 }
 
 /// An order can also replace one for a different drug.

@@ -5,16 +5,17 @@
 use std::collections::BTreeSet;
 
 use super::alert::{Alert, Kind, Severity};
-use super::allergens::{Allergens, Substance};
+use super::allergens::{Allergens, Substance, objection};
+use super::comparison::quoted;
 use super::conflicts::is_denial;
 use super::drugs::{ingredients, words};
 use super::entry::{Entry, Source};
 use super::names::Contents;
+use super::open_orders::Review;
 use super::prohibitions::Prohibitions;
-use super::repetitions::Done;
+use super::repetitions::{Done, repetition};
 use super::text::{Writer, concept_name, joined};
 use super::topic::Topic;
-use super::when::When;
 use super::{gaps, merging, timeline};
 use crate::chart::{Chart, Item};
 use crate::resource::{target, word};
@@ -57,24 +58,8 @@ pub(crate) fn against(chart: &Chart, order: &Item) -> Option<Checked> {
 
 /// The DetectedIssues for the orders of a chart that are still open.
 pub(crate) fn standing(chart: &Chart) -> Vec<Item> {
-    of_open_orders(&merging::entries(chart, is_relevant)).iter().map(|it| it.issue(chart)).collect()
-}
-
-pub(super) fn of_open_orders<'a>(entries: &[Entry<'a>]) -> Vec<Alert<'a>> {
-    let (allergens, done) = (Allergens::of(entries), Done::of(entries));
-    let prohibitions = Prohibitions::of(entries);
-    let warnings = |order: &Entry<'a>| match order.kind {
-        "MedicationRequest" | "MedicationStatement" => allergens.against(order),
-        "ServiceRequest" if order.resource["doNotPerform"] != true => {
-            let recorded =
-                order.sources.iter().filter_map(|it| When::parse(it.date)).map(|it| it.start).max();
-            let ordered = recorded.or_else(|| order.items().map(Item::changed).max());
-            let repeated = ordered.and_then(|it| done.against(order, it));
-            prohibitions.against(order).into_iter().chain(repeated).collect()
-        }
-        _ => Vec::new(),
-    };
-    entries.iter().filter(|it| it.status.may_apply()).flat_map(warnings).collect()
+    let review = Review::of(&merging::entries(chart, is_relevant));
+    review.warnings.iter().map(|warning| warning.issue(chart)).collect()
 }
 
 fn check_service<'a>(
@@ -82,8 +67,9 @@ fn check_service<'a>(
     entries: &[Entry<'a>],
     now: i64,
 ) -> (Vec<Alert<'a>>, Vec<String>) {
-    let repeated = Done::of(entries).against(order, now);
-    let forbidden = Prohibitions::of(entries).against(order);
+    let repeated = Done::of(entries).repeated(order, now).map(|test| repetition(order, test));
+    let forbidden =
+        Prohibitions::of(entries).may_forbid(order).map(|against| objection(order, against));
     let first_word = words(&order.name).next().unwrap_or_default();
     let is_flagged = entries.iter().any(|it| {
         it.kind == "Flag" && it.status.may_apply() && words(&it.name).any(|it| it == first_word)
@@ -101,16 +87,18 @@ fn check_service<'a>(
 
 fn check_drug<'a>(drug: &Entry<'a>, entries: &[Entry<'a>]) -> (Vec<Alert<'a>>, Vec<String>) {
     let allergens = Allergens::of(entries);
-    let has_ended_match = !Allergens::ended(entries).against(drug).is_empty();
+    let has_ended_match = !Allergens::ended(entries).matching(drug).is_empty();
     let (substance, taken) =
         (Substance::of(drug), Vec::from_iter(entries.iter().filter(|it| is_taken(it))));
     let could_match = allergens.has_drugs || !taken.is_empty();
-    let against = allergens.against(drug);
+    let against = allergens.matching(drug);
+    let stopped = Allergens::stopped(entries).matching(drug);
     let caveats = [
         (against.is_empty() && substance.is_mentioned(entries))
             .then(|| "The drug is named in a flag, a problem or the text of an allergy. Read it before ordering.".to_owned()),
-        (against.is_empty() && substance.was_stopped(entries))
-            .then(|| "The drug or a related one was stopped or paused. Read the reason before ordering.".to_owned()),
+        (!stopped.is_empty()).then(|| {
+            format!("The drug or a related one was stopped or paused. Read the reason before ordering. {}", quoted(&stopped))
+        }),
         has_ended_match.then(|| "The drug matches an allergy that is marked inactive or resolved. Check that it no longer applies.".to_owned()),
         (!substance.is_known())
             .then(|| "The order has no drug name, so only its code was compared.".to_owned()),
@@ -133,16 +121,17 @@ fn check_drug<'a>(drug: &Entry<'a>, entries: &[Entry<'a>]) -> (Vec<Alert<'a>>, V
             )
         }),
     ];
-    let warnings = against.into_iter().chain(duplicates(drug, entries));
+    let warnings =
+        against.iter().map(|entry| objection(drug, entry)).chain(duplicates(drug, entries));
     (warnings.collect(), caveats.into_iter().flatten().collect())
 }
 
 /// The open entries in the timelines of the drug and its ingredients, apart from the order that it replaces.
 fn duplicates<'a>(drug: &Entry<'a>, entries: &[Entry<'a>]) -> Vec<Alert<'a>> {
-    let keys = |it: &Entry<'_>| timeline::keys(it).into_iter().chain(ingredients(&it.name));
+    let keys = |it: &Entry<'_>| timeline::similar_keys(it).into_iter().chain(ingredients(&it.name));
     let own = BTreeSet::from_iter(keys(drug));
     let is_same = |place: &usize| keys(&entries[*place]).any(|it| own.contains(&it));
-    let places = timeline::timelines(entries).into_iter().filter(|it| it.iter().any(is_same));
+    let places = timeline::similar_drugs(entries).into_iter().filter(|it| it.iter().any(is_same));
     let prior = target(word(&drug.resource["priorPrescription"], "reference"));
     let others = places.flatten().map(|it| &entries[it]).filter(|it| {
         is_taken(it) && it.sources.iter().any(|it| Some(it.resource.as_str()) != prior)

@@ -1,11 +1,13 @@
 //! What a chart is known to lack. No text here holds clinical content.
 
+use std::collections::BTreeSet;
+
 use carecord_health::ids::Id;
 use carecord_sdk::fhir::read::Document;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::{Sheet, Unread};
+use super::{Item, Sheet, Unread};
 use crate::resource::{items, texts};
 
 /// The error code of a record that is acknowledged as lost.
@@ -77,6 +79,27 @@ impl Missing {
         Self { reason: Reason::Unscreened, text, types: Vec::new(), record: patient.clone() }
     }
 
+    /// An attachment or a Binary whose facts are not in the chart.
+    pub(crate) fn unread(sheet: &Sheet, kinds: &[&str]) -> Self {
+        let id = &sheet.record.id;
+        let from = sheet.author.called();
+        let text = format!(
+            "Record {id} from {from} has a document that was not read. Open it to read it."
+        );
+        Self::new(sheet, Reason::NotFhir, text, kinds)
+    }
+
+    /// The Binaries that no resource refers to.
+    pub(super) fn loose_files(all: &[&Item]) -> Vec<Self> {
+        let files = Vec::from_iter(all.iter().filter(|item| item.kind() == "Binary"));
+        let mut named = BTreeSet::new();
+        if !files.is_empty() {
+            all.iter().for_each(|item| collect_addresses(&item.value, &mut named));
+        }
+        let loose = files.into_iter().filter(|file| !named.contains(file.name().as_str()));
+        loose.filter_map(|file| Some(Self::unread(file.sheet.as_ref()?, &[]))).collect()
+    }
+
     pub(super) fn malformed(sheet: &Sheet, kind: &str) -> Self {
         let (id, from) = (&sheet.record.id, sheet.author.called());
         let text = format!("Record {id} from {from} has a resource that cannot be read.");
@@ -114,5 +137,16 @@ impl Missing {
     /// As an issue of an OperationOutcome.
     pub(crate) fn issue(&self) -> Value {
         json!({"severity": "warning", "code": "incomplete", "diagnostics": self.text})
+    }
+}
+
+fn collect_addresses<'a>(value: &'a Value, found: &mut BTreeSet<&'a str>) {
+    match value {
+        Value::Array(all) => all.iter().for_each(|item| collect_addresses(item, found)),
+        Value::Object(fields) => {
+            found.extend(["url", "reference"].iter().filter_map(|field| value[field].as_str()));
+            fields.values().for_each(|field| collect_addresses(field, found));
+        }
+        _ => {}
     }
 }

@@ -2,6 +2,7 @@
 
 mod batches;
 mod export;
+mod folder;
 mod job;
 mod keys;
 mod pieces;
@@ -21,7 +22,7 @@ use serde_json::Value;
 use super::contents::Contents;
 use super::links::is_patient;
 use super::searches::KINDS;
-use super::server::Server;
+use super::server::{Server, encoded};
 use super::spool::{Slot, Spool};
 use super::trouble::Trouble;
 use super::{Cause, Extent, Gap, Links, Wanted, unusable, versions, who};
@@ -63,26 +64,43 @@ struct Download<'a> {
 impl Request<'_> {
     /// Adds the changes to an `earlier` export if that gives complete charts. Otherwise it runs or resumes a full export.
     pub(super) async fn run(&self, earlier: Option<Export>) -> Outcome<Export> {
+        let present_members = Box::pin(self.members()).await?;
         let is_usable = |export: &Export| {
-            export.baseline.is_some_and(|Baseline { full: (at, size), .. }| {
-                is_recent(at, FULL_EXPORT_SECONDS, self.server.clock())
+            export.baseline.is_some_and(|Baseline { full: (at, size), members, .. }| {
+                members == present_members
+                    && is_recent(at, FULL_EXPORT_SECONDS, self.server.clock())
                     && export.spool.size() < 2 * size
             })
         };
         if let Some(mut export) = earlier.filter(is_usable) {
             export.increments += 1;
-            match Box::pin(self.download(export)).await {
+            match Box::pin(self.download(export, present_members)).await {
                 Ok(export) if export.baseline.is_some() => return Ok(export),
                 Err(failure) if failure.is_of_network() => return Err(failure),
                 _ => {}
             }
         }
-        let directory =
-            self.job_file.and_then(Path::parent).map_or_else(std::env::temp_dir, Path::to_owned);
-        Box::pin(self.download(Export::new(&self.server.http.base, &directory)?)).await
+        let directory = super::spool_directory(self.job_file);
+        Box::pin(self.download(Export::new(&self.server.http.base, &directory)?, present_members))
+            .await
     }
 
-    async fn download(&self, export: Export) -> Outcome<Export> {
+    /// A digest of who is in the Group. No export of changes says who has joined or left it.
+    ///
+    /// None without a Group, or if the server does not let the client read it.
+    async fn members(&self) -> Outcome<Option<u64>> {
+        let Some(group) = self.group else { return Ok(None) };
+        let answer = match self.server.get(&format!("Group/{}", encoded(group))).await {
+            Ok(answer) => answer,
+            Err(trouble) if trouble.failure.is_of_network() => return Err(trouble.failure),
+            Err(_) => return Ok(None),
+        };
+        let group: Value = serde_json::from_slice(answer.body()).unwrap_or_default();
+        let members = BTreeSet::from_iter(items(&group["member"]).iter().map(Value::to_string));
+        Ok(Some(keys::hash(members)))
+    }
+
+    async fn download(&self, export: Export, members: Option<u64>) -> Outcome<Export> {
         let (http, since) =
             (&self.server.http, export.baseline.map(|it| it.since - OVERLAP_SECONDS));
         let (job, manifests) = Job::run(http, self.group, since, self.job_file).await?;
@@ -101,7 +119,7 @@ impl Request<'_> {
         let full = export
             .baseline
             .map_or_else(|| (self.server.clock(), export.spool.size()), |it| it.full);
-        export.baseline = since.filter(|_| is_sound).map(|since| Baseline { since, full });
+        export.baseline = since.filter(|_| is_sound).map(|since| Baseline { since, full, members });
         fetched.map(|()| export)
     }
 }

@@ -17,15 +17,14 @@ use carecord_sdk::fhir::read::{Error, FILE_BYTES_MAX};
 
 use super::contents::{Contents, Format};
 use super::trouble::Trouble;
-use super::{Cause, Extent, Files, Gap, LeftOut};
+use super::{Cause, Export, Extent, Gap, LeftOut};
 pub(super) use listing::at_rest;
 pub(crate) use listing::fingerprint;
 use listing::{Entry, Role};
 use logs::{Amount, Log};
 
-#[derive(Default)]
 struct Reading {
-    files: Files,
+    export: Export,
     /// Each with the name of its file.
     logs: Vec<(String, Log)>,
     /// What has been read, by resource type.
@@ -33,13 +32,18 @@ struct Reading {
 }
 
 /// Reads a directory, or a single file. `patient_list` is the canonical path of the file for `--patients`.
-pub(super) fn read(path: &Path, patient_list: Option<&Path>) -> Outcome<Files> {
-    let mut reading = Reading::default();
+pub(super) fn read(
+    path: &Path,
+    patient_list: Option<&Path>,
+    spool_directory: &Path,
+) -> Outcome<Export> {
+    let export = Export::new("", spool_directory)?;
+    let mut reading = Reading { export, logs: Vec::new(), amounts: BTreeMap::new() };
     let is_patient_list =
         |entry: &Entry| entry.path.canonicalize().is_ok_and(|own| Some(&*own) == patient_list);
     for entry in listing::entries(path).map_err(|error| Failure::file(path, &error))? {
         match entry.role() {
-            Role::Fhir(format) => reading.add(&entry, format),
+            Role::Fhir(format) => reading.add(&entry, format)?,
             Role::Unsupported(why) => reading.skip(&entry, Extent::Anything, why),
             Role::Document if !is_patient_list(&entry) => {
                 let why = "is not FHIR, so it is not read; move it, or begin its name with a dot to ignore it";
@@ -48,37 +52,39 @@ pub(super) fn read(path: &Path, patient_list: Option<&Path>) -> Outcome<Files> {
             Role::Document | Role::Unrelated => reading.leave(&entry, "is not a FHIR file"),
         }
     }
-    let Reading { mut files, logs, amounts } = reading;
+    let Reading { mut export, logs, amounts } = reading;
+    let files = &mut export.findings;
     for (name, log) in &logs {
         files.gaps.extend(log.gaps(name, &amounts));
         files.exported = files.exported.max(log.exported);
         files.is_incremental |= log.is_incremental();
     }
-    Ok(files)
+    Ok(export)
 }
 
 impl Reading {
-    fn add(&mut self, entry: &Entry, format: Format) {
+    fn add(&mut self, entry: &Entry, format: Format) -> Outcome<()> {
         let bytes = match bytes_of(&entry.path) {
             Ok(bytes) => bytes,
             Err(fault) => return self.add_contents(entry, Contents::unreadable(fault)),
         };
         let contents = Contents::read(&bytes, format);
         if contents.document.is_some() {
-            self.add_contents(entry, contents);
+            self.add_contents(entry, contents)?;
         } else if let Some(log) = Log::read(&bytes, entry.is_named_as_log()) {
             self.leave(entry, "is a log or a manifest");
             self.logs.push((entry.name.clone(), log));
         } else if contents.fault.is_some() {
-            self.add_contents(entry, contents);
+            self.add_contents(entry, contents)?;
         } else {
             let why =
                 "is empty, which can mean a failed download; remove it if there is no such data";
             self.skip(entry, Extent::of(entry.named_kind()), why);
         }
+        Ok(())
     }
 
-    fn add_contents(&mut self, entry: &Entry, contents: Contents) {
+    fn add_contents(&mut self, entry: &Entry, contents: Contents) -> Outcome<()> {
         self.count(&contents);
         let kinds = contents.resources().map(|it| it.kind).filter(|it| *it != "OperationOutcome");
         let kinds = BTreeSet::from_iter(kinds);
@@ -86,20 +92,20 @@ impl Reading {
         let extent =
             Extent::of(entry.named_kind().filter(|it| kinds.iter().all(|kind| kind == it)));
         for gap in contents.outcomes().filter_map(|it| Trouble::gap_in_export(&it, &entry.name)) {
-            self.files.add_gap(Gap { extent: extent.clone(), ..gap });
+            self.export.findings.add_gap(Gap { extent: extent.clone(), ..gap });
         }
         if let Some(fault) = &contents.fault {
             let extent = if kinds.is_empty() { Extent::Anything } else { extent };
-            self.files.gaps.push(Gap::new(extent, Cause::Unreadable, &entry.name, fault));
+            self.export.findings.gaps.push(Gap::new(extent, Cause::Unreadable, &entry.name, fault));
         }
         if kinds.is_empty() {
-            self.files.deleted.append(&mut contents.deletions());
+            self.export.findings.deleted.append(&mut contents.deletions());
         }
         let has_data = !kinds.is_empty();
         let document = contents.document.filter(|it| has_data || it.part().is_some());
-        self.files
-            .files
-            .extend(document.map(|document| File { name: entry.name.clone(), document }));
+        document.map_or(Ok(()), |document| {
+            self.export.add_file(&File { name: entry.name.clone(), document })
+        })
     }
 
     fn count(&mut self, contents: &Contents) {
@@ -112,11 +118,11 @@ impl Reading {
     }
 
     fn skip(&mut self, entry: &Entry, extent: Extent, why: &str) {
-        self.files.gaps.push(Gap::new(extent, Cause::Skipped, &entry.name, why));
+        self.export.findings.gaps.push(Gap::new(extent, Cause::Skipped, &entry.name, why));
     }
 
     fn leave(&mut self, entry: &Entry, why: &str) {
-        self.files.left_out.push(LeftOut::new(&entry.name, why));
+        self.export.findings.left_out.push(LeftOut::new(&entry.name, why));
     }
 }
 

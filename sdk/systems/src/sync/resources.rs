@@ -5,9 +5,9 @@ mod withholding;
 use std::collections::{BTreeMap, BTreeSet};
 
 use carecord_sdk::fhir::charts::Charted;
-use carecord_sdk::fhir::read::Resource;
+use carecord_sdk::fhir::read::{Document, Resource};
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::journal::Page;
 use super::placing::is_supporting;
@@ -16,7 +16,8 @@ use crate::ehr::{
 };
 use crate::resource::flaws::Flaw;
 use crate::resource::text::with_fields;
-use crate::resource::{REOPENED_ID, items, references, target, texts};
+use crate::resource::{REOPENED_ID, document_identifier, items, references, target, texts};
+use crate::tables::DOCUMENT_TAG;
 
 /// A resource as the source sent it.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
@@ -81,14 +82,16 @@ impl Resources {
             let released = Some(hashed_name(&encounter)).filter(|it| page.parts.contains_key(it));
             released.unwrap_or_else(|| name_of(&encounter))
         };
-        for Charted { resource, encounter, .. } in chart {
+        for Charted { resource, encounter, document } in chart {
             let whole = resource.whole();
+            let has_repeated_field = whole.is_err();
+            let mut value = whole.or_else(|_| resource.parse()).unwrap_or_default();
             let mut name = name_of(resource);
             let mut held = Held {
-                text: resource.text.to_owned(),
+                text: with_document_tag(resource, document, &mut value),
                 url: address(resource, system),
                 visit: encounter.map(visit),
-                has_repeated_field: whole.is_err(),
+                has_repeated_field,
                 shares_id: false,
                 reopened: None,
             };
@@ -100,7 +103,7 @@ impl Resources {
                 }
                 name = format!("{name} {mark}");
             }
-            resources.insert(name, held, whole.or_else(|_| resource.parse()).unwrap_or_default());
+            resources.insert(name, held, value);
         }
         resources
     }
@@ -215,6 +218,24 @@ impl Resources {
         }
         self.all.insert(name, (held, value));
     }
+}
+
+/// The resource's text. A document's Composition gets a tag, so that the chart knows whose its entries are, and what replaces it.
+fn with_document_tag(resource: &Resource<'_>, file: &Document, value: &mut Value) -> String {
+    let is_document = resource.kind == "Composition"
+        && value.is_object()
+        && file.resources().next().is_some_and(|first| first == *resource);
+    let Some(identifier) = is_document.then(|| document_identifier(file)).flatten() else {
+        return resource.text.to_owned();
+    };
+    let mut meta = value["meta"].as_object().cloned().unwrap_or_default();
+    let tag = json!({"system": DOCUMENT_TAG, "code": identifier});
+    meta.insert(
+        "tag".to_owned(),
+        items(&value["meta"]["tag"]).iter().cloned().chain([tag]).collect(),
+    );
+    value["meta"] = meta.into();
+    with_fields(resource.text, &[("meta", value["meta"].clone())])
 }
 
 /// UUIDs are the same in capital letters.

@@ -168,7 +168,8 @@ impl Rounds {
         let mut report: Report = reports.into_iter().sum();
         report.leave(None, left_out);
         report.miss(None, &gaps);
-        (self.export, self.is_source_faulty) = (export, gaps.iter().any(Gap::is_fault));
+        self.export = export.filter(Export::can_continue);
+        self.is_source_faulty = gaps.iter().any(Gap::is_fault);
         Ok(report)
     }
 

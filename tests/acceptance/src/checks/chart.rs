@@ -33,7 +33,7 @@ pub(super) const CHECKS: &[Check] = &[
         name: "chart-stories",
         group: "chart",
         goal: "For 2,000 histories in the styles of three EHRs, the summary's current drugs, allergies and latest results \
-               equal the truth, or a notice names the doubt. At most 5% of the unambiguous histories get such a notice. \
+               equal the truth, or a notice or comparison names the doubt. No alert is false. At most 5% of the unambiguous histories get such a notice. \
                5 of 5 planted faults are caught",
         work: |context| Box::pin(stories(context)),
     },

@@ -41,6 +41,7 @@ pub(super) const CHECKS: &[Check] = &[
     cases!("faults-chart", "chart", "faults/chart", 41),
     cases!("faults-claims", "claims", "faults/claims", 28),
     cases!("faults-clinical", "chart", "faults/clinical", 11),
+    cases!("faults-meaning", "chart", "faults/meaning", 11),
     cases!("faults-custody", "access", "faults/custody", 9),
     cases!("faults-fabric", "fabric", "faults/fabric", 4),
     cases!("faults-projects", "fabric", "faults/projects", 8),

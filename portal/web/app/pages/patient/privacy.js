@@ -172,13 +172,13 @@ function losses(before, after) {
   const revived = only(after, before, ["allergies", "medications", "problems"]);
   const uncontradicted = new Set(
     allEntries(after)
-      .filter((it) => mayApply(it) && !it.conflicts)
+      .filter((it) => mayApply(it) && !it.conflicts && !it.doubts)
       .flatMap((it) => it.sources.map(({ resource }) => resource)),
   );
   const corrections = new Set(
     allEntries(before)
       .filter((it) => it.sources.some(({ resource }) => uncontradicted.has(resource)))
-      .flatMap((it) => it.conflicts ?? []),
+      .flatMap((it) => [...(it.conflicts ?? []), ...(it.doubts ?? [])]),
   );
   return [
     [...corrections].map((text) =>

@@ -42,8 +42,8 @@ export const PHRASES = {
     "Die Stammdaten unterscheiden sich im Namen oder in der Geburtsreihenfolge. Prüfen Sie, ob alle Einträge zu derselben Person gehören.",
   "The drug is named in a flag, a problem or the text of an allergy. Read it before ordering.":
     "Das Medikament wird in einem Warnhinweis, einer Diagnose oder im Text einer Allergie genannt. Lesen Sie das vor der Verordnung.",
-  "The drug or a related one was stopped or paused. Read the reason before ordering.":
-    "Das Medikament oder ein verwandtes wurde abgesetzt oder pausiert. Lesen Sie den Grund vor der Verordnung.",
+  "The drug or a related one was stopped or paused. Read the reason before ordering. {0}":
+    "Das Medikament oder ein verwandtes wurde abgesetzt oder pausiert. Lesen Sie den Grund vor der Verordnung. {0}",
   "The order is named in a flag. Read it before ordering.":
     "Die Anforderung wird in einem Warnhinweis genannt. Lesen Sie ihn vorher.",
   ", but ": ", aber ",
@@ -87,7 +87,19 @@ export const PHRASES = {
   "{0}: {1} {2}": "{0}: {1} ({2})",
   listed: "aufgeführt",
   "criticality {0}": "Risiko einer schweren Reaktion: {0}",
-  "{0}. Other entries that differ: {1}": "{0}. Weitere abweichende Einträge: {1}",
+  "further entries: {0}": "weitere Einträge: {0}",
+  "{0} has a document that was not read. Open it to read it.":
+    "{0} enthält einen Anhang, der nicht ausgewertet wurde. Öffnen Sie ihn, um ihn zu lesen.",
+  "its document or report was entered in error": "das zugehörige Dokument wurde irrtümlich erfasst",
+  "its document has been replaced": "das zugehörige Dokument wurde ersetzt",
+  "a document that lists it was replaced or withdrawn":
+    "ein Dokument, das dies aufführt, wurde ersetzt oder zurückgezogen",
+  "its document is preliminary": "das zugehörige Dokument ist vorläufig",
+  "marked in a list as {0}": "in einer Liste gekennzeichnet als {0}",
+  "removed from a list": "aus einer Liste entfernt",
+  "from a hospital stay that ended on {0}": "aus einem Krankenhausaufenthalt, der am {0} endete",
+  "from a hospital stay": "aus einem Krankenhausaufenthalt",
+  "from a visit on {0}": "aus einem Besuch am {0}",
   "allergy or intolerance ({0})": "Allergie oder Unverträglichkeit – {0}",
   "{0} is taken, and {1} noted: {2}": "{0} wird angewendet, aber von {1} wurde vermerkt: {2}",
   "{0} is ordered, and {1} noted: {2}": "Gegen die Verordnung von {0} spricht ein Eintrag von {1}: {2}",

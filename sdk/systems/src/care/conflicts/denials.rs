@@ -2,9 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::{alert, stance};
-use crate::care::alert::{Alert, Severity};
 use crate::care::allergens::Substance;
+use crate::care::comparison::Comparison;
 use crate::care::drugs::words;
 use crate::care::entry::Entry;
 use crate::care::topic::Topic;
@@ -43,8 +42,8 @@ pub(in crate::care) fn is_denial(entry: &Entry<'_>) -> bool {
     scope(entry).is_some()
 }
 
-/// One alert for each kind of denial that current entries contradict.
-pub(in crate::care) fn denials<'a>(entries: &[Entry<'a>]) -> Vec<Alert<'a>> {
+/// One comparison for each kind of denial that current entries contradict.
+pub(in crate::care) fn denials<'a>(entries: &[Entry<'a>]) -> Vec<Comparison<'a>> {
     let mut by_scope = BTreeMap::<Option<Scope>, Vec<&Entry<'a>>>::new();
     for entry in entries.iter().filter(|it| it.status.may_apply()) {
         by_scope.entry(scope(entry)).or_default().push(entry);
@@ -54,12 +53,7 @@ pub(in crate::care) fn denials<'a>(entries: &[Entry<'a>]) -> Vec<Alert<'a>> {
         let against = Vec::from_iter(
             named.iter().copied().filter(|it| scope.is_some_and(|scope| covers(scope, it))),
         );
-        let severity = if against.first()?.topic == Topic::Allergy {
-            Severity::High
-        } else {
-            Severity::Moderate
-        };
-        Some(alert(severity, (&denials[..], &against[..]), stance))
+        (!against.is_empty()).then(|| Comparison::of(&denials, &against))
     };
     by_scope.into_iter().filter_map(conflict).collect()
 }

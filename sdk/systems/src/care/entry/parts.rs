@@ -5,10 +5,11 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::is_administrative;
+use crate::care::drugs::has_phrase;
 use crate::care::names::{self, Contents};
 use crate::care::text::{Detail, Writer, clean, concept_name, other_name};
 use crate::resource::{at, items, word};
-use crate::tables::{CLINICAL_FLAWS, FLAW_TAG};
+use crate::tables::{CLINICAL_FLAWS, FLAW_TAG, READ_TYPES, XML_HEADS};
 
 #[derive(Clone, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -23,6 +24,9 @@ pub(in crate::care) struct Attachment {
     /// The chart has only its address.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(in crate::care) absent: bool,
+    /// Whether it is a text for people, which the chart shows whole. A C-CDA document has facts that its text lacks.
+    #[serde(skip)]
+    pub(in crate::care) is_read: bool,
 }
 
 impl Attachment {
@@ -36,12 +40,15 @@ impl Attachment {
             writer.follow(word(attachment, "url")).filter(|_| attachment.get("data").is_none());
         let content = binary.unwrap_or(attachment);
         let text = attachment::text(content);
-        Self {
-            title: clean(word(attachment, "title")),
-            content_type: clean(word(content, "contentType")),
-            absent: text == Err(Unreadable::Absent),
-            text: text.unwrap_or_default(),
-        }
+        let absent = text == Err(Unreadable::Absent);
+        let text = text.unwrap_or_default();
+        let content_type = clean(word(content, "contentType"));
+        let is_xml = !content_type.contains("html")
+            && XML_HEADS.iter().any(|head| word(content, "data").starts_with(head));
+        let is_read = !text.is_empty()
+            && !is_xml
+            && (content_type.is_empty() || has_phrase(&content_type, READ_TYPES));
+        Self { title: clean(word(attachment, "title")), content_type, text, absent, is_read }
     }
 }
 

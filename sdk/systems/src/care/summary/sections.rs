@@ -9,7 +9,7 @@ use crate::care::series::Series;
 use crate::care::status::Phase;
 use crate::care::topic::Topic;
 use crate::chart::Item;
-use crate::tables::ORDERS;
+use crate::tables::{ORDERS, PAST};
 
 #[derive(Default)]
 pub(super) struct Section {
@@ -34,16 +34,22 @@ pub(super) fn sections(model: &Model<'_>, issues: &[Item]) -> Vec<Section> {
         entries: issues.iter().map(Item::name).collect(),
         ..ips("Alerts", "104605-1", &["Flag"])
     };
+    let comparisons = Section {
+        lines: model.comparisons.iter().map(|comparison| comparison.rows.join(" | ")).collect(),
+        ..own("Entries to compare")
+    };
     let refuted =
         in_phase(&model.allergies, Phase::Refuted).chain(in_phase(&model.problems, Phase::Refuted));
     vec![
         alerts.with(open(&model.flags)),
+        comparisons,
         required("Allergies and intolerances", "48765-2", &["AllergyIntolerance"])
             .with(open(&model.allergies)),
         required("Problems", "11450-4", &["Condition"]).with(open(&model.problems)),
         required("Medication", "10160-0", &ORDERS)
             .with(open(&model.medications).filter(|it| ORDERS.contains(&it.kind))),
         own("Replaced orders").with(replaced(model)),
+        own("Medication that has run out or ended").with(lapsed(model)),
         own("Medication last dispensed or given").with(last_given(model)),
         ips("Advance directives", "42348-3", &["Consent"]).with(model.directives.iter()),
         ips("Medical devices", "46264-8", &["Device", "DeviceUseStatement"])
@@ -63,6 +69,7 @@ pub(super) fn sections(model: &Model<'_>, issues: &[Item]) -> Vec<Section> {
 pub(super) fn left_out(model: &Model<'_>) -> [(usize, &'static str); 7] {
     let listed = open(&model.medications).filter(|it| ORDERS.contains(&it.kind)).count()
         + replaced(model).count()
+        + lapsed(model).count()
         + last_given(model).count();
     let earlier = model.results.iter().chain(&model.vital_signs).map(|it| it.earlier.len());
     [
@@ -122,7 +129,17 @@ fn in_phase<'e, 'a>(entries: &'e [Entry<'a>], phase: Phase) -> impl Iterator<Ite
 
 /// Orders that their source still calls open.
 fn replaced<'e, 'a>(model: &'e Model<'a>) -> impl Iterator<Item = &'e Entry<'a>> {
-    model.medications.iter().filter(|it| it.is_replaced)
+    model.medications.iter().filter(|it| it.is_replaced && ORDERS.contains(&it.kind))
+}
+
+/// The same for those that their course, their hospital stay or a list has ended.
+fn lapsed<'e, 'a>(model: &'e Model<'a>) -> impl Iterator<Item = &'e Entry<'a>> {
+    model.medications.iter().filter(|entry| {
+        entry.has_lapsed
+            && !entry.is_replaced
+            && ORDERS.contains(&entry.kind)
+            && !PAST.contains(&entry.status.text.as_str())
+    })
 }
 
 fn about_others<'e, 'a>(model: &'e Model<'a>) -> impl Iterator<Item = &'e Entry<'a>> {

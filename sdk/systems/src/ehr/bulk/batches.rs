@@ -1,4 +1,4 @@
-//! Splits an export into batches that fit into memory.
+//! Splits an export or a directory into batches that fit into memory.
 //!
 //! Resources that refer to each other stay together, so each batch is sorted into the same charts as the whole export would be.
 //! A resource that names no patient, and that several patients' resources refer to, is in no chart, and keeps nothing together.
@@ -55,8 +55,19 @@ impl Export {
         for person in wanted.keys() {
             groups.entry(sets.root(key_of_person(person))).or_default().people.push(person);
         }
-        let batches = packed(groups.into_values(), batch_bytes)?.into_iter();
-        Ok(batches.map(move |it| Ok((it.people, self.load(&slots(it.resources, &common))?))))
+        // Changes lack their Patients, and pages are judged together.
+        let is_one = self.findings.is_incremental || self.files.iter().any(|file| file.is_page);
+        let batch_bytes = if is_one { usize::MAX } else { batch_bytes };
+        // Nothing makes a directory's groups smaller, so they have no limit but the machine's.
+        let bytes_max = if self.files.is_empty() { CONNECTED_BYTES_MAX } else { usize::MAX };
+        let mut batches = packed(groups.into_values(), batch_bytes, bytes_max)?;
+        if let ([only], false) = (batches.as_mut_slice(), self.files.is_empty()) {
+            only.resources.extend(common.values().flatten());
+        }
+        let load = move |batch: Batch<'a>| {
+            Ok((batch.people, self.load(&with_common(batch.resources, &common))?))
+        };
+        Ok(batches.into_iter().map(load))
     }
 
     fn connected(&self, wanted: &Wanted<'_>, links: &Links) -> Outcome<Sets> {
@@ -176,14 +187,15 @@ fn leading_to(mut open: Vec<Key>, references: &References) -> BTreeSet<Key> {
 fn packed<'a>(
     groups: impl Iterator<Item = Batch<'a>>,
     batch_bytes: usize,
+    bytes_max: usize,
 ) -> Outcome<Vec<Batch<'a>>> {
     let mut batches = Vec::<Batch<'a>>::new();
     for group in groups {
         let bytes: usize = group.resources.iter().map(|it| it.slot.size).sum();
-        if bytes > CONNECTED_BYTES_MAX {
+        if bytes > bytes_max {
             let cause = format!(
                 "more than {} MiB of the export's resources refer to each other",
-                CONNECTED_BYTES_MAX >> 20
+                bytes_max >> 20
             );
             return Err(unusable(cause).hint("export a smaller --group, or omit --via"));
         }
@@ -199,15 +211,20 @@ fn packed<'a>(
     Ok(batches)
 }
 
-/// Where these resources are, and the common ones that they lead to.
-fn slots<'a>(mut open: Vec<&'a Stored>, common: &BTreeMap<Key, Vec<&'a Stored>>) -> BTreeSet<Slot> {
-    let mut slots = BTreeSet::new();
+/// These resources and the common ones that they lead to, by their slots.
+fn with_common<'a>(
+    mut open: Vec<&'a Stored>,
+    common: &BTreeMap<Key, Vec<&'a Stored>>,
+) -> BTreeMap<Slot, &'a Stored> {
+    let mut chosen = BTreeMap::new();
+    let mut followed = BTreeSet::new();
     while let Some(stored) = open.pop() {
-        if slots.insert(stored.slot) {
-            open.extend(stored.refers_to.iter().filter_map(|it| common.get(it)).flatten());
+        chosen.insert(stored.slot, stored);
+        for key in &stored.refers_to {
+            open.extend(common.get(key).filter(|_| followed.insert(*key)).into_iter().flatten());
         }
     }
-    slots
+    chosen
 }
 
 fn is_common(name: &str) -> bool {

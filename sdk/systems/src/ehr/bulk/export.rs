@@ -1,4 +1,4 @@
-//! An export's resources on disk, with an index in memory.
+//! The resources of an export or a directory on disk, with an index in memory.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use carecord_client::error::{Failure, Outcome};
 use serde_json::Value;
 
+use super::folder::{Origin, SourceFile};
 use super::keys::{Key, keys_referred_by};
 use super::pieces::PIECE_BYTES;
 use crate::ehr::Files;
@@ -19,8 +20,10 @@ pub(crate) struct Export {
     base: String,
     /// By `Type/id`. One export can have several versions of a resource.
     pub(super) resources: BTreeMap<String, Vec<Stored>>,
+    /// The files of a directory.
+    pub(super) files: Vec<SourceFile>,
     /// What is known beside the resources, such as the gaps.
-    pub(super) findings: Files,
+    pub(in crate::ehr) findings: Files,
     /// What the resources refer to, as `Type/id`.
     pub(super) referred: BTreeSet<String>,
     /// The resources that were read by id, because no file had them.
@@ -38,27 +41,36 @@ pub(super) struct Baseline {
     pub(super) since: i64,
     /// When the full export had been fetched, and its size.
     pub(super) full: (i64, u64),
+    /// A digest of the Group's members before the export began, if the server tells them.
+    pub(super) members: Option<u64>,
 }
 
 pub(super) struct Stored {
     pub(super) slot: Slot,
     pub(super) refers_to: Box<[Key]>,
-    increment: u32,
+    pub(super) increment: u32,
+    pub(super) origin: Origin,
 }
 
 impl Export {
-    pub(super) fn new(base: &str, directory: &Path) -> Outcome<Self> {
+    pub(in crate::ehr) fn new(base: &str, directory: &Path) -> Outcome<Self> {
         Ok(Self {
             directory: directory.to_owned(),
             spool: Spool::new(directory).map_err(|it| Failure::file(directory, &it))?,
             base: base.to_owned(),
             resources: BTreeMap::new(),
+            files: Vec::new(),
             findings: Files::default(),
             referred: BTreeSet::new(),
             read_by_id: BTreeSet::new(),
             increments: 0,
             baseline: None,
         })
+    }
+
+    /// Whether an export of changes can build on it.
+    pub(crate) fn can_continue(&self) -> bool {
+        self.baseline.is_some()
     }
 
     /// Adds a resource in place of what earlier exports had under its name.
@@ -70,7 +82,12 @@ impl Export {
         if versions.last().is_some_and(|it| it.increment < increment) {
             versions.clear();
         }
-        versions.push(Stored { slot, refers_to: keys_referred_by(value), increment });
+        versions.push(Stored {
+            slot,
+            refers_to: keys_referred_by(value),
+            increment,
+            origin: Origin::Server,
+        });
         Ok(())
     }
 
@@ -90,18 +107,21 @@ impl Export {
     }
 
     /// Reads some of the resources into memory.
-    pub(super) fn load(&self, slots: &BTreeSet<Slot>) -> Outcome<Files> {
+    pub(super) fn load(&self, chosen: &BTreeMap<Slot, &Stored>) -> Outcome<Files> {
         let mut files = Files {
             gaps: self.findings.gaps.clone(),
             deleted: self.findings.deleted.clone(),
             not_exported: self.findings.not_exported.clone(),
             exported: self.findings.exported,
+            left_out: self.findings.left_out.clone(),
+            is_incremental: self.findings.is_incremental,
+            files: self.load_files(chosen)?,
             ..Files::default()
         };
         // Patients are kept apart, because a document's only Patient gets its resources that name nobody.
         let empty = || (Heap::new(&self.base), 0);
         let mut heaps = [empty(), empty()];
-        for slot in slots {
+        for (slot, _) in chosen.iter().filter(|(_, stored)| stored.origin == Origin::Server) {
             let (text, value) = self.read(*slot)?;
             let heap = &mut heaps[usize::from(value["resourceType"] != "Patient")];
             heap.0.add(&text, &value, "a resource");

@@ -52,7 +52,7 @@ fn collect(value: &Value, field: &str, keys: &mut Vec<Key>) {
     }
 }
 
-fn hash(value: impl Hash) -> Key {
+pub(super) fn hash(value: impl Hash) -> Key {
     let mut hasher = DefaultHasher::new();
     value.hash(&mut hasher);
     hasher.finish()

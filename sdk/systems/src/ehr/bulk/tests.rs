@@ -1,6 +1,8 @@
 use std::collections::BTreeMap;
 
 use carecord_health::ids::Id;
+use carecord_sdk::fhir::folder::File;
+use carecord_sdk::fhir::read::Document;
 use serde_json::json;
 
 use super::*;
@@ -33,6 +35,56 @@ fn chart(id: &str) -> [Value; 7] {
     ]
 }
 
+/// The names in the chart of each of three people, and how many batches there were.
+fn charts_of(export: &Export, batch_bytes: usize) -> (BTreeMap<Id, BTreeSet<String>>, usize) {
+    let people = ["1", "2", "3"].map(|digit| Id::new(digit.repeat(32)).unwrap());
+    let links = Links::default();
+    let wanted = people.iter().map(|person| (person, None)).collect();
+    let mut charts = BTreeMap::new();
+    let mut batches = 0;
+    for (people, files) in export.batches(&wanted, &links, batch_bytes).unwrap().map(Result::unwrap)
+    {
+        batches += 1;
+        for person in people {
+            let mut known = Known::default();
+            files.sorted().people(&links).find(person, &mut known, &mut Vec::new());
+            charts.insert(person.clone(), known.names);
+        }
+    }
+    (charts, batches)
+}
+
+#[test]
+fn a_directory_gives_the_same_charts_in_its_smallest_batches() {
+    let lines = |all: Vec<Value>| String::from_iter(all.iter().map(|value| format!("{value}\n")));
+    let bundle = |all: Vec<Value>| {
+        let entries = Vec::from_iter(all.into_iter().map(|value| json!({"resource": value})));
+        format!("{:#}", json!({"resourceType": "Bundle", "entry": entries}))
+    };
+    let drug = json!({"resourceType": "Medication", "id": "m"});
+    let nobodys = json!({"resourceType": "Condition", "id": "nobodys"});
+    let all = Vec::from_iter(["1", "2", "3"].into_iter().flat_map(chart));
+    let with_own_drug = |id| [&chart(id)[..], std::slice::from_ref(&drug)].concat();
+    let layouts = [
+        vec![lines([all.clone(), vec![drug.clone(), nobodys]].concat())],
+        Vec::from_iter(all.iter().chain([&drug]).map(|value| format!("{value:#}"))),
+        Vec::from_iter(["1", "2", "3"].map(|id| bundle(with_own_drug(id)))),
+        vec![bundle(with_own_drug("1")), bundle(chart("2").into()), lines(chart("3").into())],
+    ];
+    for (layout, texts) in layouts.iter().enumerate() {
+        let mut export = Export::new("", &std::env::temp_dir()).unwrap();
+        for text in texts {
+            let document = Document::read(text.as_bytes()).unwrap();
+            export.add_file(&File { name: "file".to_owned(), document }).unwrap();
+        }
+        let [(apart, many), (together, one)] =
+            [1, BATCH_BYTES].map(|bytes| charts_of(&export, bytes));
+        assert!(many >= 3 && one == 1, "layout {layout}: {many} and {one} batches");
+        assert_eq!(apart, together, "layout {layout}");
+        assert_eq!(Vec::from_iter(apart.values().map(BTreeSet::len)), [8; 3], "layout {layout}");
+    }
+}
+
 #[test]
 fn the_smallest_batches_give_the_same_charts_as_one_batch() {
     let mut export = Export::new("https://ehr.example", &std::env::temp_dir()).unwrap();
@@ -45,21 +97,7 @@ fn the_smallest_batches_give_the_same_charts_as_one_batch() {
     for value in ["1", "2", "3"].into_iter().flat_map(chart).chain(others) {
         export.add(&value.to_string(), &value).unwrap();
     }
-    let (people, links) =
-        (["1", "2", "3"].map(|it| Id::new(it.repeat(32)).unwrap()), Links::default());
-    let wanted = people.iter().map(|it| (it, None)).collect();
-    let [(apart, many), (together, one)] = [1, BATCH_BYTES].map(|bytes| {
-        let (mut charts, mut batches) = (BTreeMap::new(), 0);
-        for (people, files) in export.batches(&wanted, &links, bytes).unwrap().map(Result::unwrap) {
-            batches += 1;
-            for person in people {
-                let mut known = Known::default();
-                files.sorted().people(&links).find(person, &mut known, &mut Vec::new());
-                charts.insert(person, known.names);
-            }
-        }
-        (charts, batches)
-    });
+    let [(apart, many), (together, one)] = [1, BATCH_BYTES].map(|bytes| charts_of(&export, bytes));
     assert_eq!((many, one), (5, 1));
     assert_eq!(apart, together);
     assert_eq!(Vec::from_iter(apart.values().map(BTreeSet::len)), [9; 3]);

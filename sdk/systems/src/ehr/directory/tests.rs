@@ -1,4 +1,5 @@
 use super::*;
+use crate::ehr::Files;
 
 const ALLERGY: &str = r#"{"resourceType": "AllergyIntolerance", "id": "1"}"#;
 const KICKOFF: &str = r#"{"eventId": "kickoff", "eventDetail": {}}"#;
@@ -12,7 +13,7 @@ fn directory_with(name: &str, text: &str) -> Files {
     std::fs::create_dir_all(file.parent().unwrap()).unwrap();
     std::fs::write(file, text).unwrap();
     let patient_list = directory.path().canonicalize().unwrap().join("patients.csv");
-    read(directory.path(), Some(&patient_list)).unwrap()
+    read(directory.path(), Some(&patient_list), directory.path()).unwrap().findings
 }
 
 fn outcome(severity: &str, code: &str) -> String {
