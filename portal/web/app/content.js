@@ -1,14 +1,14 @@
 // Shows one record or shared file as what it is: clinical entries, a health credential, text, an image or a PDF.
 
 import { h } from "./dom.js";
-import { endingOf, noteText, plainText, viewer } from "./files.js";
+import { endingOf, fileShown, noteText, plainText, viewer } from "./files.js";
 import { entryRow } from "./health/entry.js";
 import { chartFrom } from "./health/model.js";
 import { entriesByTopic } from "./health/topics.js";
 import { fileLayout } from "./letters/read.js";
 import { letter } from "./letters/view.js";
 import { callout, facts, faint, onDemand, rows } from "./parts.js";
-import { jsonIn } from "./sdk.js";
+import { jsonIn, list, object } from "./sdk.js";
 import { t, writtenDay } from "./texts.js";
 
 /** @import { Child } from "./dom.js" */
@@ -33,17 +33,34 @@ export async function shownOf(bytes, title) {
     return { shown: await passportOf(text), ending: jsonIn(text) ? "smart-health-card" : "txt" };
   }
   const chart = await chartIn(bytes, title);
-  if (chart.missing.some((it) => it.reason === "notFhir"))
-    return { ending, shown: isShort ? noteText(text) : tooLong() };
+  const hasUnread = chart.missing.some((gap) => gap.reason === "notFhir");
+  const files = hasUnread ? binariesIn(text) : [];
+  const hasEntries = entriesByTopic(chart).some(([, entries]) => entries.length);
+  if (hasUnread && !hasEntries && !files.length) return { ending, shown: isShort ? noteText(text) : tooLong() };
   return {
     ending,
     shown: h(
       "div",
       { class: "stack" },
       ...clinicalContent(chart),
+      files.map((file) => onDemand(t("Attachment"), () => fileShown(file, title))),
       onDemand(t("Source data"), () => sourceData(text)),
     ),
   };
+}
+
+/** The contents of a record's Binary resources, to which no entry need lead. @param {string} text */
+function binariesIn(text) {
+  const root = object(jsonIn(text));
+  const resources = [root, ...list(root.entry).map((entry) => object(entry.resource))];
+  return resources.flatMap(({ resourceType, data }) => {
+    if (resourceType !== "Binary" || typeof data !== "string") return [];
+    try {
+      return [Uint8Array.from(atob(data), (character) => character.charCodeAt(0))];
+    } catch {
+      return [];
+    }
+  });
 }
 
 /** @param {Bytes} content @param {string} title */
@@ -73,12 +90,15 @@ function clinicalContent(chart) {
         [t("Patient"), name],
         [t("Date of birth"), birthDate && writtenDay(birthDate)],
       ]),
-    chart.missing.map((it) =>
-      callout(
-        "warn",
-        it.reason === "unresolved" ? t("This record refers to entries that it does not contain.") : it.text,
+    // A document that the chart has not read is shown on this page.
+    chart.missing
+      .filter((gap) => gap.reason !== "notFhir")
+      .map((it) =>
+        callout(
+          "warn",
+          it.reason === "unresolved" ? t("This record refers to entries that it does not contain.") : it.text,
+        ),
       ),
-    ),
     topics.map(([title, entries]) =>
       h(
         "div",

@@ -18,6 +18,7 @@ mod conflicts;
 mod containers;
 mod corrections;
 mod course;
+mod cultures;
 mod decimal;
 mod drugs;
 mod entry;

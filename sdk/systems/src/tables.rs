@@ -172,6 +172,11 @@ pub(crate) const FUTURE_MAX_S: i64 = 172800;
 /// Laboratories write these in the place of a result.
 pub(crate) const FAILURES: &str = "unknown,rejected,cancelled,canceled,pending,insufficient,inadequate,unsatisfactory,invalid,indeterminate,inconclusive,hemolyzed,haemolysed,clotted,contaminated,qns,tnp,unable,not done,not performed,not sufficient,see note,see notes,see comment,see comments,see below,see report,specimen lost,sample lost,in process,in progress,to follow,n a,not available,not applicable,not tested,not received,no result";
 pub(crate) const UNSETTLED: [&str; 3] = ["registered", "preliminary", "partial"];
+/// A culture has one of these in its name. It has found an organism unless its value has one of the negations.
+pub(crate) const CULTURES: &str = "culture,cultures,identified,organism,isolate,kultur,blutkultur,urinkultur,erreger";
+pub(crate) const NEGATIONS: &str = "no,not,none,negative,absent,normal,sterile,ngtd,kein,keine,nicht,negativ,steril";
+/// Cultures that are less than this apart are several samples of one illness.
+pub(crate) const CULTURES_APART_S: i64 = 86400;
 /// A negative culture that is still incubating has a phrase of each list, whatever its status.
 pub(crate) const NO_GROWTH: &str = "growth,ngtd,isolated,negative,wachstum";
 pub(crate) const INTERIM: &str = "to date,ngtd,so far,thus far,yet,preliminary,prelim,interim,continues,continuing,12 hours,18 hours,24 hours,36 hours,48 hours,24h,48h,1 day,2 days,day 1,day 2,bisher,bislang,vorlaufig";

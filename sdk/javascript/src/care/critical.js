@@ -1,5 +1,6 @@
 // Critical results that no newer, better value of the same test has followed.
 
+import { isCleared, organismOf } from "./cultures.js";
 import { compareDecimals } from "./decimal.js";
 import { isInside, valuesText } from "./measurement.js";
 import { isSettled, isValid } from "./series.js";
@@ -18,7 +19,14 @@ export function criticalResults(all) {
   const results = all.flatMap(({ latest, earlier }, place) =>
     [...latest, ...earlier].map((fact, at) => ({ fact, place, isLatest: at < latest.length })),
   );
-  return [...groupBy(results, testOf).values()].flatMap((same) => {
+  const byTest = groupBy(results, (result) => testOf(result, organismOf(result.fact)));
+  const newest = new Map(
+    Array.from(byTest, ([test, same]) => {
+      const answers = same.filter(({ fact, isLatest }) => isLatest && canEndAlert(fact));
+      return [test, latestOf(answers.map(({ fact }) => fact.when))];
+    }),
+  );
+  return [...byTest].flatMap(([test, same]) => {
     const [facts, latest] = [same, same.filter((it) => it.isLatest)].map((some) => some.map((it) => it.fact));
     const lastCritical = facts
       .filter((it) => it.plain.critical)
@@ -26,10 +34,9 @@ export function criticalResults(all) {
       .at(0);
     // Laboratories differ in what they call critical.
     const isCritical = (/** @type {Fact} */ it) => it.isCritical || isNoBetter(it, lastCritical);
-    const last = latestOf(latest.filter(canEndAlert).map((it) => it.when));
-    const alerts = latest
-      .filter((it) => isCritical(it) && it.status !== "cancelled" && !isBefore(it.when, last))
-      .map(alertOf);
+    const negative = newest.get(testOf(same[0], ""));
+    const isFollowed = (/** @type {Fact} */ fact) => isBefore(fact.when, newest.get(test)) || isCleared(fact, negative);
+    const alerts = latest.filter((it) => isCritical(it) && it.status !== "cancelled" && !isFollowed(it)).map(alertOf);
     return lastCritical && isUnanswered(lastCritical, facts) ? [...alerts, unansweredAlert(lastCritical)] : alerts;
   });
 }
@@ -62,8 +69,8 @@ function isNoBetter({ type, plain: { quantity, value } }, critical) {
   return (flag.includes("high") && order >= 0) || (flag.includes("low") && order <= 0);
 }
 
-/** Hospitals name one test differently, so its LOINC code counts across series. A text does not follow a number. @param {{ fact: Fact, place: number }} result */
-function testOf({ fact, place }) {
+/** Hospitals name one test differently, so its LOINC code counts across series. A text does not follow a number. @param {{ fact: Fact, place: number }} result @param {string} organism */
+function testOf({ fact, place }, organism) {
   const standard = !fact.plain.components && fact.tokens.filter((it) => it.startsWith(LOINC)).sort()[0];
   const context = ["site", "focus"].map((it) => fact.detail(it).toLowerCase());
   return JSON.stringify([
@@ -72,6 +79,7 @@ function testOf({ fact, place }) {
     fact.finding,
     fact.items[0].isByPractitioner,
     !fact.plain.quantity,
+    organism,
   ]);
 }
 

@@ -119,10 +119,16 @@ export function unresolved(facts) {
   return [...inKeyOrder(gaps), ...facts.filter(hasUnreadDocument).flatMap(unreadDocuments)];
 }
 
-/** One attachment that was read is enough, because servers send a document in several formats. A coded report's PDF repeats it. @param {Fact} fact */
+/**
+ * Servers send a document in several formats, so one that was read is enough, unless it has another title.
+ * A coded report's PDF repeats it.
+ * @param {Fact} fact
+ */
 function hasUnreadDocument({ plain, mayApply, resource }) {
-  const present = plain.attachments?.filter((it) => !it.absent) ?? [];
-  return mayApply && present.length > 0 && !present.some(isRead) && resource.result === undefined;
+  if (!plain.attachments || !mayApply || resource.result !== undefined) return false;
+  const titles = new Set(plain.attachments.filter(isRead).map(({ title }) => title ?? ""));
+  const isCovered = (title = "") => titles.size > 0 && (!title || titles.has("") || titles.has(title));
+  return plain.attachments.some(({ absent, title }) => !absent && !isCovered(title));
 }
 
 /** @param {Fact} fact */

@@ -93,6 +93,7 @@ export const attributesOf = (text) =>
 function separator(name, isStart, w) {
   if (name === "sup") return isStart ? "^" : "";
   if (STRUCK.includes(name)) return isStart ? ` [${w.say("struck out")}: ` : "] ";
+  if (name === "img" && isStart) return ` [${w.say("image")}] `;
   return ["td", "th", "img"].includes(name) ? " " : INLINE_ELEMENTS.has(name) ? "" : "\n";
 }
 

@@ -2,7 +2,7 @@
 
 import { ingredients } from "./drugs.js";
 import { isFamilyHistory, namesReaction } from "./subject.js";
-import { ALLERGY_STATUS, CAUSES, HARMS, OMISSIONS, REMEDIES, STOPPED, TOLERATED } from "./tables.js";
+import { ALLERGY_STATUS, CAUSES, FORBIDDEN, HARMS, OMISSIONS, REMEDIES, STOPPED, TOLERATED } from "./tables.js";
 import { hasPhrase, joined, words } from "./values.js";
 
 /** @import { Fact } from "./facts.js" */
@@ -30,7 +30,9 @@ export const isOmission = ({ name }) => hasPhrase(name, OMISSIONS) && !namesReac
 /** Why a drug was stopped or paused. Empty if the entry does not say. @param {Fact} fact @param {Wording} [wording] */
 export function stopReason(fact, wording) {
   const note = fact.detail("note", wording);
-  return joined([fact.detail("status reason", wording), hasPhrase(note, STOPPED) && note], "; ");
+  // The reason of any other order is what the drug is taken for.
+  const against = fact.status.startsWith(FORBIDDEN) && fact.detail("reason", wording);
+  return joined([fact.detail("status reason", wording), against, hasPhrase(note, STOPPED) && note], "; ");
 }
 
 /** A text without clauses such as "tolerates cefalexin" and "treated with adrenaline". @param {string} text */

@@ -1,6 +1,7 @@
 // The results of one test over time and over all hospitals: which are the latest, and what the trend is.
 
 import { isGeneral, token } from "./concept.js";
+import { isCleared, organismOf } from "./cultures.js";
 import { compareDecimals } from "./decimal.js";
 import { FAILURES, FUTURE_MAX_S, INTERIM, LOINC, NEUTRAL_WORDS, NO_GROWTH, QUALIFIERS, UNSETTLED } from "./tables.js";
 import { converted, scaleOf } from "./units.js";
@@ -135,13 +136,19 @@ function historyOf(facts) {
     (it) => it.plain.date,
   );
   const last = candidates.find(isSettled) ?? candidates[0] ?? facts[0];
-  // Reports with one code can be about different organs, so each conclusion stays.
+  // Reports with one code can be about different organs, so each conclusion stays. So does each organism.
   const conclusions = new Set([""]);
+  const negative = candidates.find((fact) => isSettled(fact) && !organismOf(fact))?.when;
+  const standing = (/** @type {Fact} */ fact) => {
+    const organism = organismOf(fact);
+    if (!organism) return conclusionOf(fact);
+    return valid.has(fact) && !isCleared(fact, negative) ? organism : "";
+  };
   const isAllReplaced = facts.every((it) => it.isReplaced);
   const byAge = groupBy(facts, (fact) => {
     if (fact.isReplaced) return isAllReplaced;
     const known = conclusions.size;
-    return conclusions.add(conclusionOf(fact)).size > known || !isBefore(fact.when, last.when);
+    return conclusions.add(standing(fact)).size > known || !isBefore(fact.when, last.when);
   });
   const [latest, earlier] = [byAge.get(true) ?? [], byAge.get(false) ?? []];
   return { newest: facts[0], latest, earlier, trend: trendOf([...latest, ...earlier].filter((it) => valid.has(it))) };

@@ -120,6 +120,9 @@ export const QUALIFIERS = "left right links rechts fasting random peak trough pr
 export const FUTURE_MAX_S = 172800;
 export const FAILURES = "unknown,rejected,cancelled,canceled,pending,insufficient,inadequate,unsatisfactory,invalid,indeterminate,inconclusive,hemolyzed,haemolysed,clotted,contaminated,qns,tnp,unable,not done,not performed,not sufficient,see note,see notes,see comment,see comments,see below,see report,specimen lost,sample lost,in process,in progress,to follow,n a,not available,not applicable,not tested,not received,no result";
 export const UNSETTLED = ["registered","preliminary","partial"];
+export const CULTURES = "culture,cultures,identified,organism,isolate,kultur,blutkultur,urinkultur,erreger";
+export const NEGATIONS = "no,not,none,negative,absent,normal,sterile,ngtd,kein,keine,nicht,negativ,steril";
+export const CULTURES_APART_S = 86400;
 export const NO_GROWTH = "growth,ngtd,isolated,negative,wachstum";
 export const INTERIM = "to date,ngtd,so far,thus far,yet,preliminary,prelim,interim,continues,continuing,12 hours,18 hours,24 hours,36 hours,48 hours,24h,48h,1 day,2 days,day 1,day 2,bisher,bislang,vorlaufig";
 /** @type {[string, string, string][]} */

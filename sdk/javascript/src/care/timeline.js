@@ -54,12 +54,13 @@ export function explicitStops(facts) {
 /** The groups of entries that may be of one drug. @param {Fact[]} facts */
 export const similarDrugs = (facts) => grouped(facts.filter(isOrder), similarKeys);
 
-/** A link joins two entries, and so does a key, unless only one of them is for a ward. @param {Fact[]} orders @param {(fact: Fact) => string[]} keysOf */
+/** A link or a key joins two entries, unless only one of them is for a ward. @param {Fact[]} orders @param {(fact: Fact) => string[]} keysOf */
 function grouped(orders, keysOf) {
   const byAddress = addresses(orders);
   return connected(orders, (fact) => {
     const links = [...linksOf(fact, "priorPrescription"), ...linksOf(fact, "basedOn")];
-    const linked = links.flatMap((it) => byAddress.get(it.address)?.fact ?? []).filter((it) => !isSwitch(fact, it));
+    const isSame = (/** @type {Fact} */ other) => other.isOfWard === fact.isOfWard && !isSwitch(fact, other);
+    const linked = links.flatMap((it) => byAddress.get(it.address)?.fact ?? []).filter(isSame);
     return [fact, ...linked, ...keysOf(fact).map((it) => `${fact.isOfWard} ${it}`)];
   });
 }
@@ -118,6 +119,8 @@ function replaceOrders(orders, now) {
     if ((courseStart(fact) ?? now) > now || VOID.includes(fact.status) || isIdle(fact)) continue;
     for (const { origin, address } of linksOf(fact, "priorPrescription")) {
       const prior = byAddress.get(address);
+      // The drug at home goes on after the stay.
+      if (fact.isOfWard && !prior?.fact.isOfWard) continue;
       if (prior && prior.fact !== fact && rank(origin) <= rank(prior.origin))
         ensure(successors, prior.fact, () => new Map()).set(prior.origin, place);
     }

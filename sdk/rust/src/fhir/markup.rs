@@ -66,6 +66,7 @@ fn separator(name: &str, is_start: bool) -> &'static str {
         ("sup", false) => "",
         ("del" | "s" | "strike", true) => " [struck out: ",
         ("del" | "s" | "strike", false) => "] ",
+        ("img", true) => " [image] ",
         ("td" | "th" | "img", _) => " ",
         (name, _) if INLINE.split(' ').any(|it| it == name) => "",
         _ => "\n",
@@ -166,7 +167,7 @@ mod tests {
             ),
             ("<?xml version='1.0'?><x:text><![CDATA[a<b]]></x:text>", "a<b"),
             ("<code code='1' displayName=\"Gout\"/><value value='7'/>", "Gout\n7"),
-            ("<div><li value='3'>a<img alt='rash'></div>", "a rash"),
+            ("<div><li value='3'>a<img alt='rash'></div>", "a [image] rash"),
         ] {
             assert_eq!(text(markup), expected, "{markup}");
         }

@@ -43,11 +43,17 @@ pub(super) fn gaps(entries: &[Entry<'_>]) -> Vec<Missing> {
     all
 }
 
-/// One attachment that was read is enough, because servers send a document in several formats. A coded report's PDF repeats it.
+/// Servers send a document in several formats, so one that was read is enough, unless it has another title.
+/// A coded report's PDF repeats it.
 fn has_unread_document(entry: &Entry<'_>) -> bool {
+    let read = entry.attachments.iter().filter(|attachment| attachment.is_read);
+    let titles = BTreeSet::from_iter(read.map(|attachment| attachment.title.as_str()));
+    let is_covered = |title: &str| {
+        !titles.is_empty() && (title.is_empty() || titles.contains("") || titles.contains(title))
+    };
+    let mut present = entry.attachments.iter().filter(|attachment| !attachment.absent);
     entry.status.may_apply()
-        && entry.attachments.iter().any(|attachment| !attachment.absent)
-        && !entry.attachments.iter().any(|attachment| attachment.is_read)
+        && present.any(|attachment| !is_covered(&attachment.title))
         && entry.resource.get("result").is_none()
 }
 

@@ -4,8 +4,8 @@ use super::drugs::{has_phrase, ingredients, words};
 use super::entry::Entry;
 use super::text::joined;
 use crate::tables::{
-    ALLERGY_STATUS, CAUSES, HARMS, OMISSIONS, OWN, REACTIONS, REMEDIES, REPORTED, SEVERE, STOPPED,
-    TOLERATED,
+    ALLERGY_STATUS, CAUSES, FORBIDDEN, HARMS, OMISSIONS, OWN, REACTIONS, REMEDIES, REPORTED,
+    SEVERE, STOPPED, TOLERATED,
 };
 
 pub(super) fn is_reaction(entry: &Entry<'_>) -> bool {
@@ -39,7 +39,10 @@ pub(super) fn is_omission(entry: &Entry<'_>) -> bool {
 /// Why a drug was stopped or paused. Empty if the entry does not say.
 pub(super) fn stop_reason(entry: &Entry<'_>) -> String {
     let note = Some(entry.detail("note")).filter(|it| has_phrase(it, STOPPED));
-    joined([entry.detail("status reason"), note.unwrap_or_default()], "; ")
+    // The reason of any other order is what the drug is taken for.
+    let is_prohibition = entry.status.text.starts_with(FORBIDDEN);
+    let against = if is_prohibition { entry.detail("reason") } else { String::new() };
+    joined([entry.detail("status reason"), against, note.unwrap_or_default()], "; ")
 }
 
 /// A text without clauses such as "tolerates cefalexin" and "treated with adrenaline".

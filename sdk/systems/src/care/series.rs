@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
+use super::cultures::{is_cleared, organism};
 use super::drugs::{has_phrase, is_among, words};
 use super::entry::Entry;
 use super::measurement::{Component, Measurement};
@@ -163,13 +164,19 @@ impl<'a> Series<'a> {
         let settled = valid().find(|it| is_settled(it));
         let last =
             settled.or_else(|| valid().next()).or_else(|| entries.first()).and_then(Entry::when);
-        // Reports with one code can be about different organs, so each conclusion stays.
+        // Reports with one code can be about different organs, so each conclusion stays. So does each organism.
         let mut conclusions = BTreeSet::new();
+        let negative =
+            valid().find(|it| is_settled(it) && organism(it).is_none()).and_then(Entry::when);
+        let standing = |entry: &Entry<'_>| match organism(entry) {
+            Some(found) => (is_valid(entry) && !is_cleared(entry, negative)).then_some(found),
+            None => conclusion(entry),
+        };
         let is_all_replaced = entries.iter().all(|it| it.is_replaced);
         let is_latest = |entry: &Entry<'_>| {
             is_all_replaced
                 || (!entry.is_replaced
-                    && (conclusion(entry).is_some_and(|it| conclusions.insert(it))
+                    && (standing(entry).is_some_and(|it| conclusions.insert(it))
                         || entry.when().zip(last).is_none_or(|(own, last)| !own.is_before(&last))))
         };
         let (latest, earlier): (Vec<_>, Vec<_>) = entries.into_iter().partition(is_latest);

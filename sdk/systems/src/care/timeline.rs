@@ -62,7 +62,7 @@ pub(super) fn similar_drugs(entries: &[Entry<'_>]) -> Vec<Vec<usize>> {
     grouped(entries, |_| true, similar_keys)
 }
 
-/// A link joins two wanted orders, and so does a key, unless only one of them is for a ward.
+/// A link or a key joins two wanted orders, unless only one of them is for a ward.
 fn grouped(
     entries: &[Entry<'_>],
     is_wanted: impl Fn(&Entry<'_>) -> bool,
@@ -75,7 +75,9 @@ fn grouped(
         let entry = &entries[place];
         let linked = ["priorPrescription", "basedOn"].into_iter().flat_map(|it| links(entry, it));
         let linked = linked.filter_map(|(_, it)| Some(by_address.get(&it)?.0));
-        let places = linked.filter(|it| !is_switch(entry, &entries[*it])).chain([place]);
+        let is_same =
+            |other: &Entry<'_>| other.is_of_ward == entry.is_of_ward && !is_switch(entry, other);
+        let places = linked.filter(|other| is_same(&entries[*other])).chain([place]);
         let keys = keys(entry).into_iter().map(|key| format!("{} {key}", entry.is_of_ward));
         places.map(|it| format!("#{it}")).chain(keys).collect()
     })
@@ -176,7 +178,9 @@ fn replace_orders(entries: &mut [Entry<'_>], now: i64) {
         let counts = has_begun && !VOID.contains(&&*entry.status.text) && !is_idle(entry);
         for (source, address) in links(entry, "priorPrescription").filter(|_| counts) {
             let Some(&(prior, at)) = by_address.get(&address) else { continue };
-            if prior != place && source.role <= entries[prior].sources[at].role {
+            // The drug at home goes on after the stay.
+            let is_for_stay = entry.is_of_ward && !entries[prior].is_of_ward;
+            if prior != place && !is_for_stay && source.role <= entries[prior].sources[at].role {
                 successors.entry(prior).or_default().insert(at, place);
             }
         }

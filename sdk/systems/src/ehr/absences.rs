@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use carecord_sdk::fhir::attachment;
 use carecord_sdk::fhir::charts::Chart;
 use carecord_sdk::fhir::folder::{File, LeftOut};
 use carecord_sdk::fhir::read::Resource;
@@ -10,6 +11,7 @@ use super::gap::{Cause, Extent, Gap, kind_of};
 use super::people::{name_of, patient_id};
 use super::searches::KINDS;
 use super::{Files, Known};
+use crate::resource::{target, word};
 
 #[derive(Default)]
 pub(crate) struct Absences<'a> {
@@ -57,9 +59,27 @@ impl<'a> Absences<'a> {
         self.deleted.is_some_and(|it| it.contains(name))
     }
 
-    /// The Binary with this name or address, among those that are in no patient's chart.
-    pub(crate) fn binary(&self, key: &str) -> Option<Resource<'a>> {
-        *self.binaries.get(key)?
+    /// The Binary that an attachment's URL leads to, among those that are in no patient's chart.
+    pub(crate) fn binary(&self, url: &str) -> Option<Resource<'a>> {
+        let find = |key: &str| *self.binaries.get(key)?;
+        find(url).or_else(|| find(target(url)?))
+    }
+
+    /// The names of the Binaries that are in no chart, and that no attachment in a chart refers to.
+    pub(super) fn loose_binaries(&self, charts: &[Chart<'a>]) -> BTreeSet<String> {
+        let mut loose = BTreeSet::from_iter(self.binaries.values().flatten().map(name_of));
+        for placed in charts.iter().flat_map(|chart| &chart.resources) {
+            if loose.is_empty() {
+                break;
+            }
+            let value = placed.resource.parse().unwrap_or_default();
+            for attachment in attachment::all(&value) {
+                if let Some(binary) = self.binary(word(attachment, "url")) {
+                    loose.remove(&name_of(&binary));
+                }
+            }
+        }
+        loose
     }
 
     /// The gaps of the resources that name no patient of the source, and so may be anybody's.

@@ -39,9 +39,13 @@ impl Files {
     pub(crate) fn sorted(&self) -> Sorted<'_> {
         let Charts { charts, left_out } = Charts::sort(&self.files);
         let absences = Absences::new(self, &charts, &left_out);
+        // A Binary reaches a chart inside the attachment that refers to it.
+        let loose = absences.loose_binaries(&charts).into_iter();
         let left_out = left_out
             .into_iter()
+            .filter(|line| !line.reason.ends_with(" Binary, without a patient"))
             .map(|it| LeftOut::new(it.file, it.reason))
+            .chain(loose.map(|name| LeftOut::new(name, "no patient's attachment refers to it")))
             .chain(self.left_out.iter().cloned());
         let mut sorted = Sorted {
             files: self,

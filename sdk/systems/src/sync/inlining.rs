@@ -7,7 +7,7 @@ use serde_json::Value;
 use super::copy::{Attached, LastCopy};
 use super::resources::Resources;
 use crate::ehr::{Absences, Cause, Content, Extent, Fetcher, Gap, Unfetched, kind_of};
-use crate::resource::{target, text, word};
+use crate::resource::{text, word};
 
 /// The largest attachment that is taken, before base64.
 const ATTACHMENT_BYTES_MAX: usize = 16 << 20;
@@ -94,11 +94,7 @@ impl Inliner<'_> {
         let (url, (now, fresh_from)) = (word(attachment, "url"), self.times);
         let announced = attachment["size"].as_u64().and_then(|it| usize::try_from(it).ok());
         self.check_size(announced.unwrap_or(1).div_ceil(3).saturating_mul(4), record_bytes)?;
-        let unplaced = || {
-            let binary =
-                self.absences.binary(url).or_else(|| self.absences.binary(target(url)?))?;
-            Content::of_binary(&binary.parse().ok()?)
-        };
+        let unplaced = || Content::of_binary(&self.absences.binary(url)?.parse().ok()?);
         let at_hand = self.binaries.get(url).cloned().or_else(unplaced);
         let found = match (at_hand, kept.filter(|it| it.at >= fresh_from), &mut self.fetcher) {
             (Some(content), ..) => Attached { content, at: 0 },

@@ -54,6 +54,7 @@ export const PHRASES = {
   "a sampled waveform": "eine aufgezeichnete Messkurve",
   "struck out": "durchgestrichen",
   hidden: "ausgeblendet",
+  image: "Bild",
   "code {0}": "Code {0}",
   "Unnamed {0}": "{0} ohne Bezeichnung",
   "Advance directive, {0}": "Patientenverfügung, {0}",

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::care::alert::{Alert, Kind, Severity};
+use crate::care::cultures::{is_cleared, organism};
 use crate::care::entry::{Entry, Source};
 use crate::care::measurement::is_inside;
 use crate::care::series::{Series, is_settled, is_valid};
@@ -20,7 +21,9 @@ pub(in crate::care) fn critical_results<'a>(all: &[&Series<'a>]) -> Vec<Alert<'a
     }
     let is_followed = |place: usize, entry: &Entry<'_>| {
         let last = newest.get(&test(place, entry)).copied().flatten();
+        let negative = newest.get(&test_finding(place, entry, None)).copied().flatten();
         entry.when().zip(last).is_some_and(|(own, last)| own.is_before(&last))
+            || is_cleared(entry, negative)
     };
     let mut by_test = BTreeMap::<String, Vec<&Entry<'a>>>::new();
     for (place, series) in all.iter().enumerate() {
@@ -88,14 +91,18 @@ fn is_no_better(entry: &Entry<'_>, critical: &Entry<'_>) -> bool {
     })
 }
 
-/// Hospitals name one test differently, so its LOINC code counts across series. A text does not follow a number.
 fn test(series: usize, entry: &Entry<'_>) -> String {
+    test_finding(series, entry, organism(entry))
+}
+
+/// Hospitals name one test differently, so its LOINC code counts across series. A text does not follow a number.
+fn test_finding(series: usize, entry: &Entry<'_>, organism: Option<String>) -> String {
     let standard = entry.tokens().filter(|it| it.starts_with(Code::LOINC)).min();
     let test =
         standard.filter(|_| entry.components.is_empty()).unwrap_or_else(|| series.to_string());
     let context = ["site", "focus"].map(|it| entry.detail(it).to_lowercase());
     let kind = (entry.is_by_practitioner(), entry.measurement.quantity.is_some());
-    format!("{:?}", (test, context, &entry.finding, kind))
+    format!("{:?}", (test, context, &entry.finding, kind, organism))
 }
 
 fn alert<'a>(entry: &Entry<'a>, remark: &str) -> Alert<'a> {

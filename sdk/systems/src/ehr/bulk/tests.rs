@@ -6,7 +6,7 @@ use carecord_sdk::fhir::read::Document;
 use serde_json::json;
 
 use super::*;
-use crate::ehr::Known;
+use crate::ehr::{Files, Known};
 
 #[test]
 fn pieces_end_between_resources_and_count_lines() {
@@ -83,6 +83,25 @@ fn a_directory_gives_the_same_charts_in_its_smallest_batches() {
         assert_eq!(apart, together, "layout {layout}");
         assert_eq!(Vec::from_iter(apart.values().map(BTreeSet::len)), [8; 3], "layout {layout}");
     }
+}
+
+#[test]
+fn only_a_binary_that_no_attachment_refers_to_is_left_out() {
+    let content = json!([{"attachment": {"url": "https://ehr.example/Binary/letter"}}]);
+    let subject = json!({"reference": "Patient/1"});
+    let all = [
+        json!({"resourceType": "Patient", "id": "1"}),
+        json!({"resourceType": "DocumentReference", "id": "d", "subject": subject, "content": content}),
+        json!({"resourceType": "Binary", "id": "letter", "data": "YQ=="}),
+        json!({"resourceType": "Binary", "id": "loose", "data": "Yg=="}),
+    ];
+    let file = |value: &Value| File {
+        name: "file".to_owned(),
+        document: Document::read(value.to_string().as_bytes()).unwrap(),
+    };
+    let files = Files { files: all.iter().map(file).collect(), ..Files::default() };
+    let said = Vec::from_iter(files.sorted().left_out.iter().map(|line| format!("{line:?}")));
+    assert!(matches!(&said[..], [only] if only.contains("Binary/loose")), "{said:?}");
 }
 
 #[test]

@@ -1,0 +1,16 @@
+// The organism that a culture has found. Another organism does not displace it, and neither does a second sample of that day.
+
+import { CULTURES, CULTURES_APART_S, FAILURES, NEGATIONS } from "./tables.js";
+import { hasPhrase } from "./values.js";
+
+/** @import { Fact } from "./facts.js" */
+
+/** In lower case. Empty for a negative culture, and for every other kind of result. @param {Fact} fact */
+export function organismOf({ type, name, codes, plain: { quantity, value } }) {
+  if (type !== "Observation" || quantity || !value) return "";
+  const isCulture = hasPhrase(name, CULTURES) || codes.some((code) => hasPhrase(code.display ?? "", CULTURES));
+  return isCulture && !hasPhrase(value, NEGATIONS) && !hasPhrase(value, FAILURES) ? value.toLowerCase() : "";
+}
+
+/** Whether a negative culture at this time shows that the organism is gone. @param {Fact} positive @param {Fact["when"]} negative */
+export const isCleared = ({ when }, negative) => !!when && !!negative && when[0] + CULTURES_APART_S <= negative[0];
