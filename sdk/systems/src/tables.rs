@@ -32,6 +32,9 @@ pub(crate) const SEVERE: &str = "anaphylaxis,anaphylactic,anaphylactoid,anaphyla
 /// These are reactions if the name also gives a known drug as their cause.
 pub(crate) const HARMS: &str = "dress,agranulocytosis,neutropenia,rhabdomyolysis,myopathy,rash,eruption,urticaria,hives,hepatitis,liver injury,pancreatitis,bronchospasm,torsades,malignant hyperthermia,neuroleptic malignant";
 pub(crate) const CAUSES: &str = "due to,induced,caused by,secondary to,after,from,following";
+/// In a drug's name, the word after one of these is not an ingredient. Neither is the word before one of `FREE_OF`.
+pub(crate) const WITHOUT: [&str; 4] = ["no", "non", "without", "ohne"];
+pub(crate) const FREE_OF: [&str; 2] = ["free", "frei"];
 /// A clause that begins like this says that there is no reaction.
 pub(crate) const TOLERATED: &str = "tolerates,not allergic,no allergy,no allergic,no known allergy,no history of allergy,no adverse,no rash,no side effects,allergy ruled out";
 /// The usual treatments of a reaction. Any other drug that the patient was "treated with" may be its cause.
@@ -172,9 +175,9 @@ pub(crate) const FUTURE_MAX_S: i64 = 172800;
 /// Laboratories write these in the place of a result.
 pub(crate) const FAILURES: &str = "unknown,rejected,cancelled,canceled,pending,insufficient,inadequate,unsatisfactory,invalid,indeterminate,inconclusive,hemolyzed,haemolysed,clotted,contaminated,qns,tnp,unable,not done,not performed,not sufficient,see note,see notes,see comment,see comments,see below,see report,specimen lost,sample lost,in process,in progress,to follow,n a,not available,not applicable,not tested,not received,no result";
 pub(crate) const UNSETTLED: [&str; 3] = ["registered", "preliminary", "partial"];
-/// A culture has one of these in its name. It has found an organism unless its value has one of the negations.
-pub(crate) const CULTURES: &str = "culture,cultures,identified,organism,isolate,kultur,blutkultur,urinkultur,erreger";
-pub(crate) const NEGATIONS: &str = "no,not,none,negative,absent,normal,sterile,ngtd,kein,keine,nicht,negativ,steril";
+/// A culture or a smear has one of these in its name. It has found an organism unless its value begins with a negation.
+pub(crate) const CULTURES: &str = "culture,cultures,identified,organism,isolate,kultur,blutkultur,urinkultur,stain,smear,erreger";
+pub(crate) const NEGATIONS: &str = "no not none negative absent normal sterile ngtd kein keine nicht negativ steril";
 /// Cultures that are less than this apart are several samples of one illness.
 pub(crate) const CULTURES_APART_S: i64 = 86400;
 /// A negative culture that is still incubating has a phrase of each list, whatever its status.

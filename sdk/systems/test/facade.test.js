@@ -102,14 +102,18 @@ test("a summary has each thing once, and says where hospitals differ", async () 
   const [composition, ...rest] = await found(`Patient/${alice.id}/$summary`);
   const sections = Object.fromEntries(composition.section.map((it) => [it.title, it.entry?.length ?? 0]));
   assert.deepEqual(sections, {
-    Alerts: 1,
+    "Entries to compare": 0,
     "Allergies and intolerances": 1,
     Problems: 2,
     Medication: 0,
     "Past illnesses": 1,
     Results: 1,
   });
-  assert.match(rest.find((it) => it.resourceType === "DetectedIssue").detail, /^gout: .*active at HospitalAMSP/);
+  assert.match(
+    composition.section.find((it) => it.title === "Entries to compare").text.div,
+    /gout: .*active at HospitalAMSP/i,
+  );
+  assert.ok(!rest.some((it) => it.resourceType === "DetectedIssue"));
   assert.doesNotMatch(JSON.stringify(composition), /<b>/);
 });
 

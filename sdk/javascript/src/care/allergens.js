@@ -11,7 +11,7 @@ import {
   isNonDrug,
   substanceOf,
 } from "./drugs.js";
-import { isOmission, isReaction, namesHarm, stopReason, untolerated } from "./reactions.js";
+import { affirmed, isOmission, isReaction, namesHarm, stopReason, untolerated } from "./reactions.js";
 import { ENTERED_IN_ERROR, FORBIDDEN, MATCHES_MAX, SEVERE, VAGUE } from "./tables.js";
 import { distinct, ensure, hasPhrase, joined, sortedBy, texts } from "./values.js";
 
@@ -110,18 +110,19 @@ export class Allergens {
 
   /** The facts that may speak against the drug. @param {Fact} drug */
   matching(drug) {
-    return this.#found(drug, [this.#byMark, this.#byIdentity]);
+    return this.#found(drug, substanceOf(drug), [this.#byMark, this.#byIdentity]);
   }
 
   /** Those of them that certainly name it or its class. @param {Fact} drug */
   naming(drug) {
-    return this.#found(drug, [this.#byIdentity]);
+    const { codes, names } = substanceOf(drug);
+    return this.#found(drug, { codes, names: names.map(affirmed) }, [this.#byIdentity]);
   }
 
-  /** @param {Fact} drug @param {Map<string, number[]>[]} indexes */
-  #found(drug, indexes) {
+  /** @param {Fact} drug @param {Substance} substance @param {Map<string, number[]>[]} indexes */
+  #found(drug, substance, indexes) {
     if (drug.status.startsWith(FORBIDDEN) || !this.#facts.length) return [];
-    const marks = drugMarks(substanceOf(drug));
+    const marks = drugMarks(substance);
     const places = indexes.flatMap((index) => marks.flatMap((it) => index.get(it)?.slice(0, MATCHES_MAX) ?? []));
     return sortedBy(distinct(places), (it) => it)
       .map((place) => this.#facts[place])

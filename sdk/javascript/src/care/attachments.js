@@ -2,7 +2,7 @@
 
 import { latin1 } from "../bytes.js";
 import { decode, markupText } from "./markup.js";
-import { rtfText } from "./rtf.js";
+import { Reader, rtfText } from "./rtf.js";
 import { ATTACHMENT_ELEMENTS, HEAD_BYTES, READ_TYPES, XML_HEADS } from "./tables.js";
 import { clean, compact, hasPhrase, isObject, string, word } from "./values.js";
 
@@ -91,7 +91,7 @@ function textOf(data, type, wording) {
   // "JVBERi" is "%PDF" in base64: a large file is not decoded only to find that it has no text.
   const binary = !/^(image|audio|video)\//.test(type) && !data.startsWith("JVBERi") && binaryOf(data);
   if (!binary || /^\s*%PDF/.test(binary)) return undefined;
-  if (/^\s*\{\\rtf/.test(binary)) return rtfText(binary);
+  if (/^\s*\{\\rtf/.test(binary)) return rtfText(binary, new Reader(wording.say("struck out")));
   const text = decoded(binary, type);
   // A CDA document can be a wrapper around an encoded PDF.
   if (!text || /[^\t-\uffff]/.test(text) || (text.includes("nonXMLBody") && text.includes("B64"))) return undefined;

@@ -20,7 +20,7 @@ const PRELIMINARY = 3;
 const STANDING = 4;
 
 /** @param {Item} item */
-const isInError = ({ value }) => value.status === "entered-in-error";
+const isInError = ({ value }) => value.status === "entered-in-error" || value.docStatus === "entered-in-error";
 /** @param {Item} item */
 const authorOf = ({ sheet }) => PLAIN.author(sheet.author);
 /** @param {Item} item */
@@ -40,6 +40,9 @@ export class Containers {
     const reports = all.filter((it) => it.type === "DiagnosticReport" || it.type === "Observation");
     const roots = documentStates(store, all);
     for (const report of reports.filter(isInError)) roots.push([WITHDRAWN, report]);
+    for (const note of all.filter(({ type }) => type === "DocumentReference"))
+      if (isInError(note)) roots.push([WITHDRAWN, note]);
+      else for (const older of this.#replacedBy(note)) roots.push([REPLACED, older]);
     for (const [state, root] of sortedBy(roots, ([state]) => state)) this.#spread(state, root);
     // A report that was issued again vouches for its results.
     for (const report of reports.filter((it) => !this.#states.has(it.name) && membersOf(it.value).length))
@@ -86,6 +89,13 @@ export class Containers {
         if (member && member !== root) open.push(member);
       }
     }
+  }
+
+  /** The notes that a note replaces, whether or not their own status says so. @param {Item} note */
+  #replacedBy(note) {
+    const links = items(note.value.relatesTo).filter((link) => link?.code === "replaces");
+    const targets = links.flatMap((link) => this.#own(note, word(link.target?.reference)) ?? []);
+    return targets.filter((older) => older !== note && older.value.status === "current" && !isInError(older));
   }
 
   /** Nobody's document or list changes another author's entries. @param {Item} container @param {string} reference */

@@ -1,7 +1,7 @@
 // The organism that a culture has found. Another organism does not displace it, and neither does a second sample of that day.
 
 import { CULTURES, CULTURES_APART_S, FAILURES, NEGATIONS } from "./tables.js";
-import { hasPhrase } from "./values.js";
+import { hasPhrase, words } from "./values.js";
 
 /** @import { Fact } from "./facts.js" */
 
@@ -9,7 +9,9 @@ import { hasPhrase } from "./values.js";
 export function organismOf({ type, name, codes, plain: { quantity, value } }) {
   if (type !== "Observation" || quantity || !value) return "";
   const isCulture = hasPhrase(name, CULTURES) || codes.some((code) => hasPhrase(code.display ?? "", CULTURES));
-  return isCulture && !hasPhrase(value, NEGATIONS) && !hasPhrase(value, FAILURES) ? value.toLowerCase() : "";
+  if (!isCulture || hasPhrase(value, FAILURES)) return "";
+  // Only the first word counts, because of "Gram negative rods".
+  return NEGATIONS.split(" ").includes(words(value)[0]) ? "" : value.toLowerCase();
 }
 
 /** Whether a negative culture at this time shows that the organism is gone. @param {Fact} positive @param {Fact["when"]} negative */

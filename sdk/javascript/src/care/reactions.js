@@ -2,7 +2,18 @@
 
 import { ingredients } from "./drugs.js";
 import { isFamilyHistory, namesReaction } from "./subject.js";
-import { ALLERGY_STATUS, CAUSES, FORBIDDEN, HARMS, OMISSIONS, REMEDIES, STOPPED, TOLERATED } from "./tables.js";
+import {
+  ALLERGY_STATUS,
+  CAUSES,
+  FORBIDDEN,
+  FREE_OF,
+  HARMS,
+  OMISSIONS,
+  REMEDIES,
+  STOPPED,
+  TOLERATED,
+  WITHOUT,
+} from "./tables.js";
 import { hasPhrase, joined, words } from "./values.js";
 
 /** @import { Fact } from "./facts.js" */
@@ -55,4 +66,11 @@ function accusingPart(clause) {
   const isContrast = rest.startsWith("not ") && !hasPhrase(rest, "with,without");
   if ((isContrast || (opening.includes("allerg") && namesReaction(rest))) && namesDrug(rest)) return [rest];
   return hasPhrase(clause, "but,except") ? [clause] : [];
+}
+
+/** A drug's name without what it says that the drug lacks, as in "non-aspirin" and "heparin-free". @param {string} name */
+export function affirmed(name) {
+  const said = words(name);
+  const kept = said.filter((_, place) => !WITHOUT.includes(said[place - 1]) && !FREE_OF.includes(said[place + 1]));
+  return kept.length === said.length ? name : kept.join(" ");
 }

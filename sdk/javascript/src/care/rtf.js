@@ -39,16 +39,23 @@ const encodingOf = (page) =>
 
 export class Reader {
   text = "";
+  /** Whether the text so far ends inside the brackets around struck-out words. */
+  isInBrackets = false;
   /** Bytes that are not decoded yet. In some code pages a character has two. @type {number[]} */
   pending = [];
   /** `fallbacks` characters follow each Unicode character, for readers that do not know Unicode. */
-  group = { isSkipped: false, fallbacks: 1, font: 0 };
+  group = { isSkipped: false, isStruck: false, fallbacks: 1, font: 0 };
   /** @type {Reader["group"][]} */
   outer = [];
   toDrop = 0;
   codePage = 1252;
   /** @type {Map<number, number>} */
   fonts = new Map();
+
+  /** @param {string} struckOut what stands before struck-out words */
+  constructor(struckOut = "") {
+    this.struckOut = struckOut;
+  }
 
   /** @param {string} letter */
   letter(letter) {
@@ -75,8 +82,10 @@ export class Reader {
   word(word, number) {
     this.flush();
     const text = word === "u" ? String.fromCharCode(number) : word === "super" && number ? "^" : WORDS.get(word);
-    if (text && !this.group.isSkipped) this.text += text;
+    if (text && !this.group.isSkipped) this.write(text);
     if (word === "u") this.toDrop = this.group.fallbacks;
+    else if (word === "strike" || word === "striked") this.group.isStruck = number !== 0;
+    else if (word === "plain") this.group.isStruck = false;
     else if (word === "uc") this.group.fallbacks = number < 0 ? 1 : number;
     else if (word === "f") this.group.font = number;
     else if (word === "ansicpg") this.codePage = number;
@@ -92,13 +101,25 @@ export class Reader {
 
   flush() {
     if (!this.pending.length) return;
-    this.text += decode(Uint8Array.from(this.pending), encodingOf(this.fonts.get(this.group.font) ?? this.codePage));
+    this.write(decode(Uint8Array.from(this.pending), encodingOf(this.fonts.get(this.group.font) ?? this.codePage)));
     this.pending = [];
+  }
+
+  /** @param {string} text */
+  write(text) {
+    this.setBrackets(this.group.isStruck);
+    this.text += text;
+  }
+
+  /** @param {boolean} isOpen */
+  setBrackets(isOpen) {
+    if (isOpen !== this.isInBrackets) this.text += isOpen ? `[${this.struckOut}: ` : "]";
+    this.isInBrackets = isOpen;
   }
 }
 
-/** @param {string} binary with one character for each byte */
-export function rtfText(binary, reader = new Reader()) {
+/** @param {string} binary with one character for each byte @param {Reader} reader */
+export function rtfText(binary, reader) {
   const tokens = /\\([a-zA-Z]+)(?:(-?\d+)|-)? ?|\\('..|.?)|./gs;
   for (let found = tokens.exec(binary); found; found = tokens.exec(binary)) {
     const [letter, word, number = 1, symbol] = found;
@@ -108,5 +129,6 @@ export function rtfText(binary, reader = new Reader()) {
     else reader.symbol(symbol);
   }
   reader.flush();
+  reader.setBrackets(false);
   return reader.text.replace(/\p{Surrogate}/gu, "\ufffd").trim();
 }

@@ -12,7 +12,9 @@ use super::drugs::{
 };
 use super::entry::{Entry, Source};
 use super::names::{Contents, of_target};
-use super::reactions::{is_omission, is_reaction, is_severe, names_harm, stop_reason, untolerated};
+use super::reactions::{
+    affirmed, is_omission, is_reaction, is_severe, names_harm, stop_reason, untolerated,
+};
 use super::status::{ENTERED_IN_ERROR, FORBIDDEN, Phase};
 use super::text::{Code, codes, concept_name, joined};
 use super::topic::Topic;
@@ -105,23 +107,25 @@ impl<'e, 'a> Allergens<'e, 'a> {
 
     /// The entries that may speak against the drug.
     pub(super) fn matching(&self, drug: &Entry<'_>) -> Vec<&'e Entry<'a>> {
-        self.found(drug, &[&self.by_mark, &self.by_identity])
+        self.found(drug, &Substance::of(drug), &[&self.by_mark, &self.by_identity])
     }
 
     /// Those of them that certainly name it or its class.
     pub(super) fn naming(&self, drug: &Entry<'_>) -> Vec<&'e Entry<'a>> {
-        self.found(drug, &[&self.by_identity])
+        let mut substance = Substance::of(drug);
+        substance.names = substance.names.iter().map(|name| affirmed(name)).collect();
+        self.found(drug, &substance, &[&self.by_identity])
     }
 
     fn found(
         &self,
         drug: &Entry<'_>,
+        substance: &Substance,
         indexes: &[&BTreeMap<Mark, Vec<usize>>],
     ) -> Vec<&'e Entry<'a>> {
         if drug.status.text.starts_with(FORBIDDEN) || self.entries.is_empty() {
             return Vec::new();
         }
-        let substance = Substance::of(drug);
         let mut places = BTreeSet::<usize>::new();
         for mark in drug_marks(&substance.codes, &substance.names) {
             for list in indexes.iter().filter_map(|index| index.get(&mark)) {

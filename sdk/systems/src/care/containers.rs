@@ -43,6 +43,13 @@ impl<'a> Containers<'a> {
         for report in reports().filter(|report| is_in_error(report)) {
             roots.push((State::Withdrawn, report));
         }
+        for note in chart.of_kind("DocumentReference") {
+            if is_in_error(note) {
+                roots.push((State::Withdrawn, note));
+            } else {
+                roots.extend(containers.replaced_by(note).map(|older| (State::Replaced, older)));
+            }
+        }
         roots.sort_by_key(|(state, _)| *state);
         for (state, root) in roots {
             containers.spread(state, root);
@@ -123,6 +130,16 @@ impl<'a> Containers<'a> {
         }
     }
 
+    /// The notes that a note replaces, whether or not their own status says so.
+    fn replaced_by(&self, note: &'a Item) -> impl Iterator<Item = &'a Item> {
+        let links =
+            items(&note.value["relatesTo"]).iter().filter(|link| link["code"] == "replaces");
+        let targets = links.filter_map(|link| self.own(note, word(&link["target"], "reference")));
+        targets.filter(move |older| {
+            !std::ptr::eq(*older, note) && older.value["status"] == "current" && !is_in_error(older)
+        })
+    }
+
     /// Nobody's document or list changes another author's entries.
     fn own(&self, container: &Item, reference: &str) -> Option<&'a Item> {
         self.chart.at(reference).filter(|member| author(member) == author(container))
@@ -154,7 +171,7 @@ fn add_flag(entry: &mut Entry<'_>, row: &Value) {
 }
 
 fn is_in_error(item: &Item) -> bool {
-    item.value["status"] == "entered-in-error"
+    item.value["status"] == "entered-in-error" || item.value["docStatus"] == "entered-in-error"
 }
 
 fn author(item: &Item) -> &str {

@@ -4,8 +4,8 @@ use super::drugs::{has_phrase, ingredients, words};
 use super::entry::Entry;
 use super::text::joined;
 use crate::tables::{
-    ALLERGY_STATUS, CAUSES, FORBIDDEN, HARMS, OMISSIONS, OWN, REACTIONS, REMEDIES, REPORTED,
-    SEVERE, STOPPED, TOLERATED,
+    ALLERGY_STATUS, CAUSES, FORBIDDEN, FREE_OF, HARMS, OMISSIONS, OWN, REACTIONS, REMEDIES,
+    REPORTED, SEVERE, STOPPED, TOLERATED, WITHOUT,
 };
 
 pub(super) fn is_reaction(entry: &Entry<'_>) -> bool {
@@ -43,6 +43,20 @@ pub(super) fn stop_reason(entry: &Entry<'_>) -> String {
     let is_prohibition = entry.status.text.starts_with(FORBIDDEN);
     let against = if is_prohibition { entry.detail("reason") } else { String::new() };
     joined([entry.detail("status reason"), against, note.unwrap_or_default()], "; ")
+}
+
+/// A drug's name without what it says that the drug lacks, as in "non-aspirin" and "heparin-free".
+pub(super) fn affirmed(name: &str) -> String {
+    let said = Vec::from_iter(words(name));
+    let mut kept = Vec::new();
+    for (place, word) in said.iter().enumerate() {
+        let follows_negation = place > 0 && WITHOUT.contains(&said[place - 1].as_str());
+        let is_free_of = said.get(place + 1).is_some_and(|next| FREE_OF.contains(&next.as_str()));
+        if !follows_negation && !is_free_of {
+            kept.push(word.as_str());
+        }
+    }
+    if kept.len() == said.len() { name.to_owned() } else { kept.join(" ") }
 }
 
 /// A text without clauses such as "tolerates cefalexin" and "treated with adrenaline".

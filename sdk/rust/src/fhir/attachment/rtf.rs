@@ -10,6 +10,7 @@ use crate::fhir::tables::{RTF_DEPTH_MAX, RTF_SKIPPED};
 #[derive(Clone, Copy)]
 struct Group {
     is_skipped: bool,
+    is_struck: bool,
     /// How many characters follow a Unicode character, for readers that do not know Unicode.
     fallbacks: usize,
     font: i32,
@@ -17,6 +18,8 @@ struct Group {
 
 struct Reader {
     text: Vec<u16>,
+    /// Whether the text so far ends inside the brackets around struck-out words.
+    is_in_brackets: bool,
     /// Bytes that are not decoded yet. In some code pages a character has two.
     pending: Vec<u8>,
     group: Group,
@@ -29,8 +32,9 @@ struct Reader {
 pub(super) fn text(mut rest: &[u8]) -> String {
     let mut reader = Reader {
         text: Vec::new(),
+        is_in_brackets: false,
         pending: Vec::new(),
-        group: Group { is_skipped: false, fallbacks: 1, font: 0 },
+        group: Group { is_skipped: false, is_struck: false, fallbacks: 1, font: 0 },
         outer: Vec::new(),
         to_drop: 0,
         code_page: WINDOWS_1252,
@@ -51,6 +55,7 @@ pub(super) fn text(mut rest: &[u8]) -> String {
         }
     }
     reader.flush();
+    reader.set_brackets(false);
     String::from_utf16_lossy(&reader.text).trim().to_owned()
 }
 
@@ -103,9 +108,13 @@ impl Reader {
             "super" if number != 0 => self.push("^"),
             "u" => {
                 // The number is a signed UTF-16 code unit.
-                self.text.extend((!self.group.is_skipped).then_some(number as u16));
+                if !self.group.is_skipped {
+                    self.write(&[number as u16]);
+                }
                 self.to_drop = self.group.fallbacks;
             }
+            "strike" | "striked" => self.group.is_struck = number != 0,
+            "plain" => self.group.is_struck = false,
             "uc" => self.group.fallbacks = usize::try_from(number).unwrap_or(1),
             "f" => self.group.font = number,
             "ansicpg" => self.code_page = code_page(number).unwrap_or(WINDOWS_1252),
@@ -125,14 +134,29 @@ impl Reader {
 
     fn push(&mut self, text: &str) {
         if !self.group.is_skipped {
-            self.text.extend(text.encode_utf16());
+            self.write(&Vec::from_iter(text.encode_utf16()));
         }
     }
 
     fn flush(&mut self) {
         let encoding = self.fonts.get(&self.group.font).unwrap_or(&self.code_page);
-        self.text.extend(encoding.decode_without_bom_handling(&self.pending).0.encode_utf16());
+        let decoded = encoding.decode_without_bom_handling(&self.pending).0;
+        self.write(&Vec::from_iter(decoded.encode_utf16()));
         self.pending.clear();
+    }
+
+    fn write(&mut self, units: &[u16]) {
+        if !units.is_empty() {
+            self.set_brackets(self.group.is_struck);
+            self.text.extend(units);
+        }
+    }
+
+    fn set_brackets(&mut self, is_open: bool) {
+        if is_open != self.is_in_brackets {
+            self.text.extend(if is_open { "[struck out: " } else { "]" }.encode_utf16());
+        }
+        self.is_in_brackets = is_open;
     }
 }
 
