@@ -63,7 +63,7 @@ async function graphs({ patient, add }) {
   assert.deepEqual((await labels()).sort(), ["4.2", ">8"]);
 }
 
-async function criticalCount({ owner, reader, patient, doctor }) {
+async function criticalCount({ owner, reader, patient }) {
   const count = {
     ...result("Colony count", "2025-03-01T20:00:00Z", 0, "HH"),
     valueQuantity: { value: 100_000_000, unit: "{CFU}/mL" },
@@ -71,8 +71,10 @@ async function criticalCount({ owner, reader, patient, doctor }) {
   const { id } = await store(reader, owner, bundle(count), { title: "Culture" });
   const size = patient.page.viewportSize();
   await patient.page.setViewportSize({ width: 320, height: 640 });
-  await (await doctor.go(`#/patient/${owner.id}`)).sees(/100000000 CFU\/mL, CRITICALLY HIGH.*on 1 Mar 2025/);
-  await doctor.go("#/");
+  // An alert gives the reader's own day.
+  const inTokyo = await patient.stage.visitor("paediatrician", { timezoneId: "Asia/Tokyo" });
+  await (await inTokyo.go(`#/patient/${owner.id}`)).sees(/100000000 CFU\/mL, CRITICALLY HIGH.*on 2 Mar 2025/);
+  await inTokyo.page.context().close();
   await (await patient.go("#/health")).sees("100000000", "2 Mar 2025");
   await patient.misses("contact your doctor now");
   const number = patient.page.locator(".value > strong", { hasText: "100000000" });

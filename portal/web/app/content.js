@@ -8,7 +8,7 @@ import { entriesByTopic } from "./health/topics.js";
 import { fileLayout } from "./letters/read.js";
 import { letter } from "./letters/view.js";
 import { callout, facts, faint, onDemand, rows } from "./parts.js";
-import { jsonIn, list, object } from "./sdk.js";
+import { jsonIn, list, object, unbase64 } from "./sdk.js";
 import { t, writtenDay } from "./texts.js";
 
 /** @import { Child } from "./dom.js" */
@@ -56,7 +56,7 @@ function binariesIn(text) {
   return resources.flatMap(({ resourceType, data }) => {
     if (resourceType !== "Binary" || typeof data !== "string") return [];
     try {
-      return [Uint8Array.from(atob(data), (character) => character.charCodeAt(0))];
+      return [unbase64(data)];
     } catch {
       return [];
     }

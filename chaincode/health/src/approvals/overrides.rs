@@ -131,10 +131,7 @@ fn of_patient(
             let are_two =
                 was_guardian(context, patient, kept)? || was_guardian(context, kept, patient)?;
             all.push((OverrideKind::TwoPeople, usize::from(are_two)));
-            let report = Matter::new(ApprovalKind::Death, Some(kept), "").find(context)?;
-            let is_dead = account::state(context, kept)? == AccountState::Deceased
-                || report.is_some_and(|it| it.kind == ApprovalKind::Death && !it.status.is_over());
-            all.push((OverrideKind::KeptIsDead, usize::from(is_dead)));
+            all.push((OverrideKind::KeptIsDead, usize::from(is_said_to_be_dead(context, kept)?)));
             let grants = scan::all_grants(context, patient)?;
             let denials = grants.iter().filter(|grant| grant.effect == Effect::Deny);
             all.push((OverrideKind::Denials, denials.count()));
@@ -179,6 +176,14 @@ fn of_patient(
         }
         _ => Vec::new(),
     })
+}
+
+/// Whether the patient's death is recorded, or is reported and awaits its second signature.
+fn is_said_to_be_dead(context: &mut Context<'_>, patient: &Id) -> Result<bool, ContractError> {
+    let report = Matter::new(ApprovalKind::Death, Some(patient), "").find(context)?;
+    Ok(account::state(context, patient)? == AccountState::Deceased
+        || report
+            .is_some_and(|report| report.kind == ApprovalKind::Death && !report.status.is_over()))
 }
 
 fn of_closure(

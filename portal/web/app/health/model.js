@@ -6,7 +6,7 @@ import { attachmentBytes, buildChart, isAbnormal, medicationGroups, rangeOf } fr
 import { kinOf } from "./contacts.js";
 import { shortDose } from "./doses.js";
 import { writtenBounds } from "./plain.js";
-import { allEntries, mayApply } from "./topics.js";
+import { allEntries, entryFinder, mayApply } from "./topics.js";
 import { traitsOf } from "./traits.js";
 
 /** @import * as Care from "../../../../sdk/javascript/src/care/types.js" */
@@ -51,10 +51,9 @@ function judge(part) {
 
 /** A reader who looks at one row must see that an alert is about it. @param {Chart} chart */
 function markConflicts(chart) {
-  const byResource = new Map(allEntries(chart).flatMap((entry) => entry.sources.map((it) => [it.resource, entry])));
-  const entriesOf = (/** @type {string[]} */ resources) => new Set(resources.flatMap((it) => byResource.get(it) ?? []));
+  const entriesOf = entryFinder(chart);
   for (const { rows, resources } of chart.comparisons ?? []) {
-    const entries = [...entriesOf(resources)];
+    const entries = entriesOf(resources);
     // Rows that only read differently cast no doubt on each other.
     if (entries.every((it) => mayApply(it) && !it.isDenial)) continue;
     for (const entry of entries) entry.doubts = [...(entry.doubts ?? []), rows.join(" | ")];

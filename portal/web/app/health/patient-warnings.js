@@ -1,7 +1,7 @@
 // What a patient is told about her chart's alerts: one sentence for each kind, which says what she can do.
 
 import { t } from "../texts.js";
-import { allEntries } from "./topics.js";
+import { entryFinder } from "./topics.js";
 import { isRecent } from "./values.js";
 
 /** @import { Alert } from "../sdk/care.js" */
@@ -30,10 +30,10 @@ const SENTENCES = {
 /** What she wrote herself raises no warning, and neither does an old result. @param {Health} health @param {Alert[]} alerts */
 export function patientWarnings({ chart, me }, alerts) {
   if (!alerts.length) return [];
-  const byResource = new Map(allEntries(chart).flatMap((entry) => entry.sources.map((it) => [it.resource, entry])));
+  const entriesOf = entryFinder(chart);
   const kinds = new Set();
   for (const { kind, resources } of alerts) {
-    const entries = resources.flatMap((it) => byResource.get(it) ?? []);
+    const entries = entriesOf(resources);
     const isOwn = entries.some((entry) => entry.sources.every((it) => it.role !== "practitioner"));
     const isOld = kind === "criticalResult" && !entries.some((it) => isRecent(it, me.now()));
     if (!isOwn && !isOld) kinds.add(kind);

@@ -62,3 +62,11 @@ export const entriesByTopic = (chart) => [
 
 /** @param {Chart} chart */
 export const allEntries = (chart) => entriesByTopic(chart).flatMap(([, entries]) => entries);
+
+/** Finds the entries behind the `resources` of an alert or a comparison. @param {Chart} chart */
+export function entryFinder(chart) {
+  const byResource = new Map(
+    allEntries(chart).flatMap((entry) => entry.sources.map(({ resource }) => [resource, entry])),
+  );
+  return (/** @type {string[]} */ resources) => [...new Set(resources.flatMap((name) => byResource.get(name) ?? []))];
+}

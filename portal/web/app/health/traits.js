@@ -1,6 +1,7 @@
 // What the pages need from an entry's FHIR resource, as plain data.
 
 import { isNonDrug } from "../../../../sdk/javascript/src/care/drugs.js";
+import { PROPOSALS } from "../../../../sdk/javascript/src/care/tables.js";
 import { at, items, texts, word } from "../../../../sdk/javascript/src/care/values.js";
 import { narrativeLayout, sectionsOf } from "../letters/read.js";
 import { encounterOf, isDenial, isProhibition, resourceOf } from "../sdk/care.js";
@@ -21,7 +22,7 @@ export function traitsOf(entry) {
     isConfirmed: /"confirmed"/.test(JSON.stringify(resource.verificationStatus ?? "")),
     isHighRisk: resource.criticality === "high",
     isUrgent: ["urgent", "asap", "stat"].includes(resource.priority),
-    isProposal: ["proposal", "option"].includes(resource.intent),
+    isProposal: PROPOSALS.includes(resource.intent),
     isDenial: entry.type !== "Observation" && isDenial(entry),
     isToNonDrug: entry.type === "AllergyIntolerance" && isNonDrug(entry.name),
     isProhibition: isProhibition(entry),

@@ -175,19 +175,27 @@ export const namesDrug = (code) =>
   isSpecific(code) && (code.system === RXNORM || (code.system === ATC && code.code.length >= ATC_SUBSTANCE_CHARS));
 
 /** Those marks that identify it: a standard code, a class or substance of the table, or its whole name. @param {Substance} substance */
-export function identifyingMarks({ codes, names }) {
-  const standard = codes.filter((it) => it.system === SNOMED || namesDrug(it));
-  const classes = [...allergenMarks({ codes, names })].filter((it) => it.startsWith("class:"));
-  const named = names.flatMap((name) => [...ingredients(name).map((it) => `word:${it}`), nameMark(name)]);
-  return [...specificTokens(standard).map((it) => `code:${it}`), ...classes, ...named.filter(Boolean)];
+export function identifyingMarks(substance) {
+  const classes = [...allergenMarks(substance)].filter((mark) => mark.startsWith("class:"));
+  return [...classes, ...ownMarks(substance)];
 }
 
-/** @param {string} name */
-const nameMark = (name) => (substanceKey(name) ? `name:${substanceKey(name)}` : "");
+/** The same without the classes. @param {Substance} substance */
+function ownMarks({ codes, names }) {
+  const standard = codes.filter((code) => code.system === SNOMED || namesDrug(code));
+  return [
+    ...specificTokens(standard).map((token) => `code:${token}`),
+    ...names.flatMap((name) => ingredients(name)).map((word) => `word:${word}`),
+    ...names
+      .map(substanceKey)
+      .filter(Boolean)
+      .map((key) => `name:${key}`),
+  ];
+}
 
 /** The marks of an allergen, every word and pair of words in the names, and the wider classes. @param {Substance} substance */
 export function drugMarks(substance) {
-  const marks = new Set([...allergenMarks(substance), ...identifyingMarks(substance)]);
+  const marks = new Set([...allergenMarks(substance), ...ownMarks(substance)]);
   for (const name of substance.names.map((it) => letters(it).map(stem)))
     for (const [place, word] of name.entries())
       marks.add(`word:${word}`).add(`word:${name.slice(place, place + 2).join(" ")}`);

@@ -80,8 +80,9 @@ export function personAlerts(registrations) {
 
 /** Where a patient's own entry differs from the hospitals'. @param {Item[]} registrations @returns {Pair[]} */
 export function personComparisons(registrations) {
+  const all = saidIn(registrations);
   return FIELDS.flatMap((field) => {
-    const given = valuesOf(saidIn(registrations), field);
+    const given = valuesOf(all, field);
     const ofHospitals = given.filter((it) => it.item.isByPractitioner);
     const own = given.filter((it) => !it.item.isByPractitioner);
     if (!ofHospitals.length || !own.length || agree(given)) return [];

@@ -191,6 +191,13 @@ pub(super) fn names_drug(code: &Code) -> bool {
 pub(super) fn identifying_marks(codes: &[Code], names: &[String]) -> BTreeSet<Mark> {
     let mut marks = allergen_marks(codes, names);
     marks.retain(|mark| matches!(mark, Mark::Class(_)));
+    marks.extend(own_marks(codes, names));
+    marks
+}
+
+/// The same without the classes.
+fn own_marks(codes: &[Code], names: &[String]) -> BTreeSet<Mark> {
+    let mut marks = BTreeSet::new();
     for code in codes {
         if names_drug(code) || (code.system == Code::SNOMED && code.is_specific()) {
             marks.insert(Mark::Code(code.token()));
@@ -206,7 +213,7 @@ pub(super) fn identifying_marks(codes: &[Code], names: &[String]) -> BTreeSet<Ma
 /// Those of a drug: the same, every word and pair of words in its names, and the wider classes that it belongs to.
 pub(super) fn drug_marks(codes: &[Code], names: &[String]) -> BTreeSet<Mark> {
     let mut marks = allergen_marks(codes, names);
-    marks.extend(identifying_marks(codes, names));
+    marks.extend(own_marks(codes, names));
     for name in names {
         let name = Vec::from_iter(letters(name).iter().map(|it| stem(it).to_owned()));
         marks.extend(name.windows(1).chain(name.windows(2)).map(|it| Mark::Word(it.join(" "))));

@@ -21,7 +21,8 @@ use crate::{
 fn the_kept_account_lists_and_revokes_what_a_duplicate_permits_for_payment() {
     let mut town = Town::new();
     people!(town: patient, insurer);
-    let ([officer, _], kept) = (officers(&mut town), twin(&mut town));
+    let [officer, _] = officers(&mut town);
+    let kept = twin(&mut town);
     let permit = grant_to(&mut town, &patient, &insurer.id, "HPAYMT");
     let _: Value = town.ok(&officer.identity, &["office:Close", &terms(&patient, Some(&kept))]);
     let other = town.admin_b.clone();
@@ -55,9 +56,7 @@ fn a_link_leaves_disclosures_lapsed_and_an_order_keeps_its_secrecy() {
     town.refused(&two.identity, &["office:Sign", &order(&kept, &[])], "CR-CC-050");
     town.ledger.transient.clear();
 
-    for signer in [&one.identity, &town.admin_b.clone()] {
-        let _: Value = town.ok(signer, &["office:Close", &terms(&patient, Some(&kept))]);
-    }
+    link(&mut town, &one, &patient, &kept);
     let listed = queue(&mut town, &two.identity);
     let statuses = Vec::from_iter(listed.iter().map(|entry| entry["request"]["status"].clone()));
     assert_eq!(statuses, ["lapsed", "lapsed"]);

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::{State, author, date, is_in_error};
-use crate::chart::{Chart, Item};
+use crate::chart::{Chart, Item, Sheet};
 use crate::resource::{at, document_identifier, identifier_token, items, texts, word};
 use crate::tables::DOCUMENT_TAG;
 
@@ -18,42 +18,62 @@ pub(super) fn states(chart: &Chart) -> Vec<(State, &Item)> {
             }
         }
     }
+    let mut bundles = Bundles::default();
     let mut states = Vec::new();
     for document in chart.of_kind("Composition") {
+        let bundle = bundles.of(document);
         let state = if is_in_error(document) {
             State::Withdrawn
-        } else if is_replaced(document, &successors) {
+        } else if is_replaced(document, bundle.as_deref(), &successors) {
             State::Replaced
         } else if document.value["status"] == "preliminary" {
             State::Preliminary
         } else {
             State::Standing
         };
-        states.push((state, document));
+        states.push((for_entries(state, bundle.as_deref()), document));
     }
     for version in chart.older.iter().filter(|item| item.kind() == "Composition") {
         let is_withdrawn =
             is_in_error(version) || chart.at(&version.name()).is_some_and(is_in_error);
-        states.push((if is_withdrawn { State::Withdrawn } else { State::Replaced }, version));
-    }
-    // On a server, a Composition refers to resources that have a life of their own.
-    for (state, _) in states.iter_mut().filter(|(_, document)| bundle_of(document).is_none()) {
-        *state = if *state < State::Doubted { State::Doubted } else { State::Standing };
+        let state = if is_withdrawn { State::Withdrawn } else { State::Replaced };
+        states.push((for_entries(state, bundles.of(version).as_deref()), version));
     }
     states
 }
 
-/// The identifier of the Bundle in which a Composition came together with its entries.
-fn bundle_of(document: &Item) -> Option<String> {
-    let tags = at(&document.value, "meta.tag");
-    match tags.into_iter().find(|tag| tag["system"] == DOCUMENT_TAG) {
-        Some(tag) => Some(word(tag, "code").to_owned()),
-        None => document_identifier(document.sheet.as_ref()?.document.as_ref().ok()?),
+/// On a server, a Composition has no Bundle, and refers to resources that have a life of their own.
+fn for_entries(state: State, bundle: Option<&str>) -> State {
+    match bundle {
+        Some(_) => state,
+        None if state < State::Doubted => State::Doubted,
+        None => State::Standing,
+    }
+}
+
+/// The identifier of each record that is a document. Finding it parses the whole record, so that is done once.
+#[derive(Default)]
+struct Bundles(BTreeMap<*const Sheet, Option<String>>);
+
+impl Bundles {
+    /// The identifier of the Bundle in which a Composition came together with its entries.
+    fn of(&mut self, document: &Item) -> Option<String> {
+        let tags = at(&document.value, "meta.tag");
+        if let Some(tag) = tags.into_iter().find(|tag| tag["system"] == DOCUMENT_TAG) {
+            return Some(word(tag, "code").to_owned());
+        }
+        let sheet = document.sheet.as_deref()?;
+        let known = self.0.entry(std::ptr::from_ref(sheet));
+        known.or_insert_with(|| document_identifier(sheet.document.as_ref().ok()?)).clone()
     }
 }
 
 /// `successors` has the newest document that claims to replace each address.
-fn is_replaced(document: &Item, successors: &BTreeMap<String, &Item>) -> bool {
+fn is_replaced(
+    document: &Item,
+    bundle: Option<&str>,
+    successors: &BTreeMap<String, &Item>,
+) -> bool {
     if successors.is_empty() {
         return false;
     }
@@ -61,7 +81,7 @@ fn is_replaced(document: &Item, successors: &BTreeMap<String, &Item>) -> bool {
         date(one).zip(date(other)).is_some_and(|(one, other)| one.is_before(&other))
     };
     let claims = replaced_by(document);
-    addresses(document).iter().any(|address| {
+    addresses(document, bundle).iter().any(|address| {
         successors.get(address).is_some_and(|next| {
             !std::ptr::eq(*next, document)
                 && !is_before(next, document)
@@ -71,9 +91,9 @@ fn is_replaced(document: &Item, successors: &BTreeMap<String, &Item>) -> bool {
 }
 
 /// How another document of its author can name it.
-fn addresses(document: &Item) -> Vec<String> {
+fn addresses(document: &Item, bundle: Option<&str>) -> Vec<String> {
     let mut all = vec![document.name()];
-    all.extend(bundle_of(document));
+    all.extend(bundle.map(str::to_owned));
     all.extend(items(&document.value["identifier"]).iter().filter_map(identifier_token));
     all.iter().map(|address| format!("{} {address}", author(document))).collect()
 }
