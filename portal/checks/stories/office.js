@@ -307,10 +307,11 @@ async function disputing(cast) {
     "has objected to this before",
     "has blocked this person",
   );
-  await (await accept(stage, "former")).page.close();
+  await (await (await accept(stage, "former")).sees("you cannot act under it now")).page.close();
   await assert.rejects(read(former, note, "PATRQT"), { code: "CR-VLT-031" });
   await (await patient.go("#/")).sees("Gale Guardian is your guardian until");
   await (await patient.go("#/family")).click("Contest");
+  await (await opened(cast.registrar, "#/together", "End a contested guardianship")).sees("Gale Guardian");
   await approve(witness, "End a contested guardianship", "Guardianships that end: 1.");
   await (await patient.go("#/")).misses("is your guardian until");
   await patient.page.close();

@@ -91,6 +91,13 @@ fn a_guardianship_leaves_a_block_in_force_until_two_organisations_lift_it() {
     let log = json!({"function": "audit:ListMine", "args": ["", "10"]}).to_string();
     town.refused(&other_patient.identity, &["identity:ActFor", &patient.id, &log], "CR-CC-029");
 
+    let [officer, _] = officers(&mut town);
+    let guardians = |town: &mut Town| {
+        let account: Value = town.ok(&officer.identity, &["office:Account", &patient.id]);
+        account["guardians"].as_array().unwrap().len()
+    };
+    assert_eq!(guardians(&mut town), 0);
+
     let lift = ["approvals:LiftBlock", &patient.id, &other_patient.id];
     town.refused(&other, &lift, "CR-CC-023");
     assert_eq!(town.ok::<String>(&own, &lift), "proposed");
@@ -98,6 +105,7 @@ fn a_guardianship_leaves_a_block_in_force_until_two_organisations_lift_it() {
     town.ledger.now += OBJECTION_SECONDS;
     assert_eq!(on_only(&mut town, &other, "Sign"), "done");
     assert!(opens(&mut town, &other_patient, &diary, "PATRQT"));
+    assert_eq!(guardians(&mut town), 1);
 }
 
 #[test]

@@ -213,6 +213,11 @@ async fn accept(me: &Acting, step: Ward) -> Outcome<()> {
     )
     .await?;
     me.show("guardian", &accepted);
+    // The guardian is not told of a block, only of its effect. The acceptance stands also if this cannot be asked.
+    let usable = me.ask(async |person| person.wards().await).await;
+    if usable.is_ok_and(|usable| usable.iter().all(|guardianship| guardianship.id != accepted.id)) {
+        me.output.warning("the guardianship is recorded, but you cannot act under it now. Ask a registrar of the patient's hospital");
+    }
     Ok(())
 }
 

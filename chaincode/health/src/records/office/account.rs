@@ -5,7 +5,7 @@ use carecord_chaincode::{Context, ContractError, json_object};
 use super::closing;
 use crate::{
     closure::{AccountLinks, Closure},
-    consent::{decision::is_fellow_patient, lookup, writing::permitting},
+    consent::{decision::is_fellow_patient, lookup, resuming, writing::permitting},
     error,
     identity::{Guardian, guardian::limits, recovery},
     ids::Id,
@@ -28,7 +28,7 @@ json_object! {
         pub duplicates: Vec<Id>,
         /// Its closure, proposed or in force.
         pub closure: Option<Closure>,
-        /// Who is the patient's guardian or representative now.
+        /// Who is the patient's guardian or representative now, and is not blocked.
         pub guardians: Vec<Guardian>,
         /// Who can agree to a key recovery now.
         pub recovery_contacts: Vec<Id>,
@@ -58,8 +58,13 @@ pub(crate) fn get(context: &mut Context<'_>, id: Id) -> Result<PatientAccount, C
     if closing::is_officer_of(context, &caller, &patient)? {
         account.duplicates = links.duplicates;
         account.closure = closure;
-        account.guardians =
-            limits::all(context, &id)?.into_iter().filter(|it| it.holds(now)).collect();
+        for guardianship in limits::all(context, &id)? {
+            if guardianship.holds(now)
+                && !resuming::is_blocked(context, &id, &guardianship.guardian)?
+            {
+                account.guardians.push(guardianship);
+            }
+        }
         account.recovery_contacts = recovery::contacts(context, &id)?.contacts;
         return Ok(account);
     }

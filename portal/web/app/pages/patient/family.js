@@ -83,6 +83,10 @@ export async function page(me, chosen, part, ...rest) {
 
 /** Follows the acceptance of a guardianship. @param {Session} me @param {string} ward */
 export async function accepted(me, ward) {
+  // The guardian is not told of a block, only of its effect. The acceptance stands also if this cannot be asked.
+  const usable = await me.contracts.identity.wards().catch(() => undefined);
+  if (usable?.every(({ patient }) => patient !== ward))
+    return go(t("The guardianship is recorded, but you cannot act under it now. Ask the hospital."), "#/family");
   const again = () => t("Guardianship accepted. Choose “Unlock older records” on their page.");
   go(await unlock(me, ward, t("Guardianship accepted.")).catch(again), "#/family");
 }

@@ -33,12 +33,21 @@ export async function guardiansPanel(me) {
 
 /** @param {Session} me @param {Guardian} guardianship */
 function guardianRow(me, { guardian, until, basis }) {
-  const contest = () =>
-    me.contracts.approvals.contestGuardian(guardian).then(() => go(t("A registrar will now review the guardianship.")));
   const end = () => me.contracts.identity.endGuardian(me.id, guardian).then(() => go(t("Guardianship ended.")));
   return row(
     t("{name} is your guardian until {day}", { name: me.nameOf(guardian), day: day(until) }),
     [],
-    basis === "poa" ? button(t("End guardianship"), end) : button(t("Contest"), contest),
+    basis === "poa" ? button(t("End guardianship"), end) : button(t("Contest"), () => contest(me, guardian)),
   );
+}
+
+/** The ledger has no names, so the patient states them for her hospital's registrar. @param {Session} me @param {string} guardian */
+async function contest(me, guardian) {
+  const { attach, withNotice } = await import("../../sdk/office.js");
+  const names = { [me.id]: me.name, [guardian]: me.labels[guardian] ?? "" };
+  const evidence = { names, proposer: me.name, document: new Uint8Array() };
+  // A vault that is down must not keep her from contesting. The registrar still sees her record number.
+  const attachment = await attach(me.person, "contestGuardian", me.id, evidence).catch(() => undefined);
+  await me.contracts.approvals.contestGuardian(guardian, withNotice({ attachment }));
+  go(t("A registrar will now review the guardianship."));
 }
