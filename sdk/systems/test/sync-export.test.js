@@ -141,6 +141,22 @@ test("later exports ask only for changes, and a full one follows if that is refu
   assert.deepEqual(asked.slice(0, 4), [null, "2026-03-10T01:59:30Z", "2026-03-10T01:59:30Z", null]);
 });
 
+test("a change of the Group's members is followed by a full export", async (t) => {
+  const { server, answers, output, line } = await exporting(t);
+  const [usual, asked, member] = [server.mischief, [], [{ entity: { reference: "Patient/1" } }]];
+  server.mischief = (url, request) => {
+    const isKickOff = url.pathname.endsWith("Group/ward/$export");
+    if (isKickOff && asked.push(url.searchParams.has("_since")) === 2)
+      member.push({ entity: { reference: "Patient/2" } });
+    return usual(url, request);
+  };
+  answers["Group/ward"] = () => [200, { resourceType: "Group", id: "ward", member }];
+  answers.job = () => [200, { transactionTime: "2026-03-10T02:00:00Z", output: asked.at(-1) ? [] : output() }];
+  t.after(net.start(...line(), "--via", "bulk", "--group", "ward", "--every", "1").kill);
+  while (asked.length < 4) await setTimeout(50);
+  assert.deepEqual(asked.slice(0, 4), [false, true, false, true]);
+});
+
 test("another host gets the token only if it is allowed, and never after a redirect", async (t) => {
   const { server, answers, count, sync, names } = await exporting(t);
   const [store, tokens] = [await ehr(t, []), []];

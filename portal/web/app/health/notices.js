@@ -7,7 +7,7 @@ import { localDays, localTimes, t } from "../texts.js";
 import { recordAddress } from "./entry.js";
 import { patientWarnings } from "./patient-warnings.js";
 import { plainRange, plainUnits, withoutRepeats } from "./plain.js";
-import { resultsOf } from "./topics.js";
+import { entryFinder, resultsOf } from "./topics.js";
 import { dateOf, headline, isRecent } from "./values.js";
 
 /** @import { Entry } from "./model.js" */
@@ -108,8 +108,18 @@ export const sources = ({ chart }) =>
 
 /** @param {Health} health */
 export function unstructured(health) {
-  const { unstructured: records, me } = health;
-  const list = () => rows(records, (it) => row(link(recordAddress(health, it.id), titleOf(it)), [me.authorOf(it)]), "");
+  const { unstructured: records, me, chart } = health;
+  const list = () => {
+    const entriesOf = entryFinder(chart);
+    const gapsOf = Map.groupBy(chart.missing, (gap) => gap.record);
+    /** @param {Health["records"][number]} record */
+    const shown = (record) => {
+      const documents = entriesOf((gapsOf.get(record.id) ?? []).flatMap((gap) => gap.resources ?? []));
+      const names = new Set(documents.map((entry) => entry.name));
+      return row(link(recordAddress(health, record.id), titleOf(record)), [me.authorOf(record), ...names]);
+    };
+    return rows(records, shown, "");
+  };
   const summary = t("Scans and free-text documents are not included in these lists ({count})", {
     count: records.length,
   });

@@ -113,10 +113,14 @@ export class Allergens {
     return this.#found(drug, substanceOf(drug), [this.#byMark, this.#byIdentity]);
   }
 
+  /** The same without those that only a negated word matches, as in "aspirin-free". @param {Fact} drug */
+  warningOf(drug) {
+    return this.#found(drug, affirmedSubstance(drug), [this.#byMark, this.#byIdentity]);
+  }
+
   /** Those of them that certainly name it or its class. @param {Fact} drug */
   naming(drug) {
-    const { codes, names } = substanceOf(drug);
-    return this.#found(drug, { codes, names: names.map(affirmed) }, [this.#byIdentity]);
+    return this.#found(drug, affirmedSubstance(drug), [this.#byIdentity]);
   }
 
   /** @param {Fact} drug @param {Substance} substance @param {Map<string, number[]>[]} indexes */
@@ -128,6 +132,12 @@ export class Allergens {
       .map((place) => this.#facts[place])
       .filter((it) => it !== drug);
   }
+}
+
+/** @param {Fact} drug @returns {Substance} */
+function affirmedSubstance(drug) {
+  const { codes, names } = substanceOf(drug);
+  return { codes, names: names.map(affirmed) };
 }
 
 /** @param {Fact} order @param {Fact} against @returns {Finding} */

@@ -12,7 +12,7 @@ import { PLAIN } from "./wording.js";
 /** @import { Sheet } from "./store.js" */
 /** @import { Fhir, Missing } from "./types.js" */
 /** @import { Wording } from "./wording.js" */
-/** @typedef {{ reason: Missing["reason"], record: string, types: string[], text: (wording: Wording) => string }} Gap */
+/** @typedef {{ reason: Missing["reason"], record: string, types: string[], resources?: string[], text: (wording: Wording) => string }} Gap */
 /** @typedef {(wording: Wording, record: string) => string} Sentence */
 
 const REASONS = [
@@ -67,7 +67,9 @@ export const malformed = (sheet, type) =>
 export function looseFiles(all) {
   const files = all.filter((it) => it.type === "Binary");
   const named = new Set(files.length ? all.flatMap((it) => addressesIn(it.value)) : []);
-  return files.filter((it) => !named.has(it.name)).map((it) => unread(it.sheet, []));
+  /** @type {Sentence} */
+  const sentence = (w, record) => w.say("{0} has a file that was not read. Open it to read it.", record);
+  return files.filter((file) => !named.has(file.name)).map((file) => gap(file.sheet, "notFhir", sentence));
 }
 
 /** @param {Fhir} value @returns {unknown[]} */
@@ -116,29 +118,42 @@ export function unresolved(facts) {
         const kept = ensure(gaps, found.text(PLAIN), () => found);
         kept.types = distinct([...kept.types, type]);
       }
-  return [...inKeyOrder(gaps), ...facts.filter(hasUnreadDocument).flatMap(unreadDocuments)];
+  return [...inKeyOrder(gaps), ...unreadDocuments(facts)];
+}
+
+/** One gap for each record and affected type, which names the documents. @param {Fact[]} facts */
+function unreadDocuments(facts) {
+  /** @type {Map<string, Gap & { resources: string[] }>} */
+  const gaps = new Map();
+  for (const { items: sources, topic, type } of facts.filter(hasUnreadDocument)) {
+    const types = topic === "Note" ? [] : [type];
+    for (const { sheet, name } of sources) {
+      const found = ensure(gaps, `${sheet.id} ${types}`, () => ({ ...unread(sheet, types), resources: [] }));
+      found.resources.push(name);
+    }
+  }
+  return inKeyOrder(gaps).map((found) => ({ ...found, resources: distinct(found.resources).sort() }));
 }
 
 /**
- * Servers send a document in several formats, so one that was read is enough, unless it has another title.
- * A coded report's PDF repeats it.
+ * FHIR says that the attachments of a DocumentReference or a report are one document in several formats. So one that was
+ * read is enough, unless it has another title. A coded report's PDF repeats it.
  * @param {Fact} fact
  */
-function hasUnreadDocument({ plain, mayApply, resource }) {
-  if (!plain.attachments || !mayApply || resource.result !== undefined) return false;
-  const titles = new Set(plain.attachments.filter(isRead).map(({ title }) => title ?? ""));
+function hasUnreadDocument({ plain, mayApply, status, resource, type }) {
+  if (!plain.attachments || !(mayApply || status === "completed") || resource.result !== undefined) return false;
+  const areFormats = type === "DocumentReference" || type === "DiagnosticReport";
+  const titles = new Set(areFormats ? plain.attachments.filter(isRead).map(({ title }) => title ?? "") : []);
   const isCovered = (title = "") => titles.size > 0 && (!title || titles.has("") || titles.has(title));
-  return plain.attachments.some(({ absent, title }) => !absent && !isCovered(title));
+  return plain.attachments.some((file) => !file.absent && !isRead(file) && !isCovered(file.title));
 }
-
-/** @param {Fact} fact */
-const unreadDocuments = ({ items: sources, topic, type }) =>
-  sources.map((it) => unread(it.sheet, topic === "Note" ? [] : [type]));
 
 /** @param {Fact} fact */
 function lacking({ topic, type, writer, resource, plain, person }) {
   /** @type {[Sentence, string][]} */
   const found = [];
+  if (topic === "Allergy" && resource.substance !== undefined)
+    found.push([(w, it) => w.say("{0} has an allergy in a format older than FHIR R4. Read its details.", it), type]);
   // It may be a former number, so the entry stays the patient's own.
   if (topic !== "OtherPerson" && [resource.subject, resource.patient].some((it) => hasOtherNumber(writer, it)))
     found.push([(w, it) => w.say("{0} has entries with another record number. Check whose they are.", it), type]);

@@ -106,6 +106,7 @@
  * @property {string} text
  * @property {string} record
  * @property {string[]} [types] The affected resource types. Without them, any type may be affected.
+ * @property {string[]} [resources] The record's documents that were not read, as `Type/id`.
  */
 
 /**

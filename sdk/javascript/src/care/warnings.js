@@ -60,12 +60,19 @@ function checkService({ facts, store, wording: w }, order) {
 /** @param {Model} model @param {Fact} drug */
 function checkDrug({ facts, wording: w }, drug) {
   const [allergens, substance] = [Allergens.current(facts), substanceOf(drug)];
-  const against = allergens.matching(drug).map((it) => objection(drug, it));
+  const warned = allergens.warningOf(drug);
+  const against = warned.map((fact) => objection(drug, fact));
+  const negated = allergens.matching(drug).filter((fact) => !warned.includes(fact));
   const stopped = Allergens.stopped(facts).matching(drug);
   const caveats = [
     !against.length &&
       isMentioned(substance, facts) &&
       w.say("The drug is named in a flag, a problem or the text of an allergy. Read it before ordering."),
+    negated.length > 0 &&
+      w.say(
+        "The drug is said to be free of something that the patient must not have. Check its ingredients. {0}",
+        quoted(negated, w),
+      ),
     stopped.length > 0 &&
       w.say(
         "The drug or a related one was stopped or paused. Read the reason before ordering. {0}",

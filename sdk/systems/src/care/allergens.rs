@@ -110,11 +110,14 @@ impl<'e, 'a> Allergens<'e, 'a> {
         self.found(drug, &Substance::of(drug), &[&self.by_mark, &self.by_identity])
     }
 
+    /// The same without those that only a negated word matches, as in "aspirin-free".
+    pub(super) fn warning_of(&self, drug: &Entry<'_>) -> Vec<&'e Entry<'a>> {
+        self.found(drug, &Substance::affirmed(drug), &[&self.by_mark, &self.by_identity])
+    }
+
     /// Those of them that certainly name it or its class.
     pub(super) fn naming(&self, drug: &Entry<'_>) -> Vec<&'e Entry<'a>> {
-        let mut substance = Substance::of(drug);
-        substance.names = substance.names.iter().map(|name| affirmed(name)).collect();
-        self.found(drug, &substance, &[&self.by_identity])
+        self.found(drug, &Substance::affirmed(drug), &[&self.by_identity])
     }
 
     fn found(
@@ -156,6 +159,11 @@ impl Substance {
             substance.names.push(entry.detail("text"));
         }
         substance
+    }
+
+    fn affirmed(drug: &Entry<'_>) -> Self {
+        let Self { codes, names } = Self::of(drug);
+        Self { codes, names: names.iter().map(|name| affirmed(name)).collect() }
     }
 
     /// Whether an allergy's note or narrative, a flag, or a problem such as a rash names it. Such a text may warn of it or clear it.

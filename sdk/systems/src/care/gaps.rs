@@ -34,26 +34,35 @@ pub(super) fn gaps(entries: &[Entry<'_>]) -> Vec<Missing> {
             }
         }
     }
-    let mut all = Vec::from_iter(gaps.into_values());
-    for entry in entries.iter().filter(|entry| has_unread_document(entry)) {
-        let kinds = if entry.topic == Topic::Note { &[][..] } else { &[entry.kind] };
-        let sheets = entry.items().filter_map(|item| item.sheet.as_ref());
-        all.extend(sheets.map(|sheet| Missing::unread(sheet, kinds)));
-    }
-    all
+    gaps.into_values().chain(unread_documents(entries)).collect()
 }
 
-/// Servers send a document in several formats, so one that was read is enough, unless it has another title.
-/// A coded report's PDF repeats it.
+/// One gap for each record and affected type, which names the documents.
+fn unread_documents(entries: &[Entry<'_>]) -> Vec<Missing> {
+    let mut documents = BTreeMap::<Missing, BTreeSet<String>>::new();
+    for entry in entries.iter().filter(|entry| has_unread_document(entry)) {
+        let kinds = if entry.topic == Topic::Note { &[][..] } else { &[entry.kind] };
+        for item in entry.items() {
+            let Some(sheet) = &item.sheet else { continue };
+            documents.entry(Missing::unread(sheet, kinds)).or_default().insert(item.name());
+        }
+    }
+    documents.into_iter().map(|(gap, resources)| Missing { resources, ..gap }).collect()
+}
+
+/// FHIR says that the attachments of a DocumentReference or a report are one document in several formats. So one that was
+/// read is enough, unless it has another title. A coded report's PDF repeats it.
 fn has_unread_document(entry: &Entry<'_>) -> bool {
-    let read = entry.attachments.iter().filter(|attachment| attachment.is_read);
+    let are_formats = matches!(entry.kind, "DocumentReference" | "DiagnosticReport");
+    let read = entry.attachments.iter().filter(|attachment| are_formats && attachment.is_read);
     let titles = BTreeSet::from_iter(read.map(|attachment| attachment.title.as_str()));
     let is_covered = |title: &str| {
         !titles.is_empty() && (title.is_empty() || titles.contains("") || titles.contains(title))
     };
-    let mut present = entry.attachments.iter().filter(|attachment| !attachment.absent);
-    entry.status.may_apply()
-        && present.any(|attachment| !is_covered(&attachment.title))
+    let mut unread =
+        entry.attachments.iter().filter(|attachment| !attachment.absent && !attachment.is_read);
+    (entry.status.may_apply() || entry.status.text == "completed")
+        && unread.any(|attachment| !is_covered(&attachment.title))
         && entry.resource.get("result").is_none()
 }
 
@@ -74,7 +83,14 @@ fn lacking<'a>(entry: &Entry<'a>) -> Vec<(String, &'a str)> {
         && ["subject", "patient"]
             .iter()
             .any(|it| has_other_number(&entry.writer, &entry.resource[it]));
+    let is_older_allergy =
+        entry.topic == Topic::Allergy && entry.resource.get("substance").is_some();
     let own = [
+        (
+            is_older_allergy,
+            "has an allergy in a format older than FHIR R4. Read its details",
+            entry.kind,
+        ),
         (is_doubtful, "has entries with another record number. Check whose they are", entry.kind),
         (
             has_other_subject,

@@ -29,9 +29,10 @@ impl<'a> Review<'a> {
             match order.kind {
                 "MedicationRequest" | "MedicationStatement" => {
                     let mut possible = allergens.matching(order);
-                    review
-                        .warnings
-                        .extend(possible.iter().map(|against| objection(order, against)));
+                    if !possible.is_empty() {
+                        let warned = allergens.warning_of(order).into_iter();
+                        review.warnings.extend(warned.map(|against| objection(order, against)));
+                    }
                     possible.extend(stopped.naming(order));
                     review.add(order, allergens.naming(order), possible);
                 }

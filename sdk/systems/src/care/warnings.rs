@@ -91,11 +91,16 @@ fn check_drug<'a>(drug: &Entry<'a>, entries: &[Entry<'a>]) -> (Vec<Alert<'a>>, V
     let (substance, taken) =
         (Substance::of(drug), Vec::from_iter(entries.iter().filter(|it| is_taken(it))));
     let could_match = allergens.has_drugs || !taken.is_empty();
-    let against = allergens.matching(drug);
+    let against = allergens.warning_of(drug);
+    let mut negated = allergens.matching(drug);
+    negated.retain(|entry| !against.iter().any(|warned| std::ptr::eq(*warned, *entry)));
     let stopped = Allergens::stopped(entries).matching(drug);
     let caveats = [
         (against.is_empty() && substance.is_mentioned(entries))
             .then(|| "The drug is named in a flag, a problem or the text of an allergy. Read it before ordering.".to_owned()),
+        (!negated.is_empty()).then(|| {
+            format!("The drug is said to be free of something that the patient must not have. Check its ingredients. {}", quoted(&negated))
+        }),
         (!stopped.is_empty()).then(|| {
             format!("The drug or a related one was stopped or paused. Read the reason before ordering. {}", quoted(&stopped))
         }),

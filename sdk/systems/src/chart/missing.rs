@@ -23,6 +23,9 @@ pub(crate) struct Missing {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) types: Vec<String>,
     pub(crate) record: Id,
+    /// The record's documents that were not read, as `Type/id`.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) resources: BTreeSet<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -76,16 +79,19 @@ impl Missing {
     pub(super) fn unscreened(patient: &Id) -> Self {
         let text = "New or changed records are withheld until the patient has checked them. \
             They may include allergies, medication and results. Ask the patient, or use emergency access.".to_owned();
-        Self { reason: Reason::Unscreened, text, types: Vec::new(), record: patient.clone() }
+        Self::about(patient, Reason::Unscreened, text, &[])
     }
 
-    /// An attachment or a Binary whose facts are not in the chart.
+    /// An attachment whose facts are not in the chart.
     pub(crate) fn unread(sheet: &Sheet, kinds: &[&str]) -> Self {
+        Self::not_read(sheet, "a document", kinds)
+    }
+
+    fn not_read(sheet: &Sheet, what: &str, kinds: &[&str]) -> Self {
         let id = &sheet.record.id;
         let from = sheet.author.called();
-        let text = format!(
-            "Record {id} from {from} has a document that was not read. Open it to read it."
-        );
+        let text =
+            format!("Record {id} from {from} has {what} that was not read. Open it to read it.");
         Self::new(sheet, Reason::NotFhir, text, kinds)
     }
 
@@ -97,7 +103,7 @@ impl Missing {
             all.iter().for_each(|item| collect_addresses(&item.value, &mut named));
         }
         let loose = files.into_iter().filter(|file| !named.contains(file.name().as_str()));
-        loose.filter_map(|file| Some(Self::unread(file.sheet.as_ref()?, &[]))).collect()
+        loose.filter_map(|file| Some(Self::not_read(file.sheet.as_ref()?, "a file", &[]))).collect()
     }
 
     pub(super) fn malformed(sheet: &Sheet, kind: &str) -> Self {
@@ -123,8 +129,12 @@ impl Missing {
     }
 
     pub(crate) fn new(sheet: &Sheet, reason: Reason, text: String, types: &[&str]) -> Self {
-        let types = Vec::from_iter(types.iter().map(|it| (*it).to_owned()));
-        Self { reason, text, types, record: sheet.record.id.clone() }
+        Self::about(&sheet.record.id, reason, text, types)
+    }
+
+    fn about(record: &Id, reason: Reason, text: String, types: &[&str]) -> Self {
+        let types = Vec::from_iter(types.iter().map(|kind| (*kind).to_owned()));
+        Self { reason, text, types, record: record.clone(), resources: BTreeSet::new() }
     }
 
     /// Whether an answer about one of these types may be incomplete because of it. No types stand for all.

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use carecord_health::ids::Id;
 use carecord_health::vocabulary::Role;
+use carecord_sdk::fhir::read::Document;
 use carecord_sdk::health::{Person, Upload};
 use clap::Args;
 use serde_json::json;
@@ -59,6 +60,7 @@ pub(super) async fn add(step: &Add, output: Output) -> Outcome<()> {
     let mut content = files::content(&step.file)?;
     let about = json!([person.contract().network().name(), patient, card, id]).to_string();
     let name = digest(&about, &mut content).map_err(|error| Failure::file(&step.file, &error))?;
+    let is_fhir = is_fhir(&mut content).map_err(|error| Failure::file(&step.file, &error))?;
     let upload = id.map_or_else(Upload::new, Upload::with_id).map_err(|error| from_sdk(&error))?;
     let path = Wallet::uploads(step.caller.user(&session)?).join(name);
     let journal = Journal::open(&path, &upload.to_bytes(), Upload::from_bytes);
@@ -77,6 +79,9 @@ pub(super) async fn add(step: &Add, output: Output) -> Outcome<()> {
                 record.id, record.size, record.cid
             )
         });
+        if !is_fhir {
+            output.note("the file is not FHIR JSON, so the chart lists it as a document, without reading it");
+        }
     });
     // Last, so that a command that is killed before it has answered is repeated without a second record.
     if let (Ok(journal), false) = (journal, is_unfinished) {
@@ -114,6 +119,20 @@ fn patient(step: &Add, session: &Session, person: &Person) -> Outcome<Id> {
     }
 }
 
+/// A large file is judged by its start, because it must not be held in memory.
+fn is_fhir(content: &mut (impl Read + Seek)) -> std::io::Result<bool> {
+    let mut start = Vec::new();
+    content.rewind()?;
+    content.take(files::WHOLE_BYTES_MAX + 1).read_to_end(&mut start)?;
+    if start.len() as u64 <= files::WHOLE_BYTES_MAX {
+        return Ok(Document::read(&start).is_ok());
+    }
+    // A byte order mark, and the zero bytes of UTF-16, may come before the brace.
+    let is_padding =
+        |byte: &u8| byte.is_ascii_whitespace() || b"\0\xef\xbb\xbf\xfe\xff".contains(byte);
+    Ok(start.iter().find(|byte| !is_padding(byte)) == Some(&b'{'))
+}
+
 /// What tells one upload from another, in hexadecimal.
 fn digest(about: &str, content: &mut (impl Read + Seek)) -> std::io::Result<String> {
     let (mut hash, mut piece) = (Sha256::new_with_prefix(about), vec![0; PIECE_BYTES]);
@@ -122,6 +141,28 @@ fn digest(about: &str, content: &mut (impl Read + Seek)) -> std::io::Result<Stri
         match content.read(&mut piece)? {
             0 => return Ok(hex::encode(hash.finalize())),
             count => hash.update(&piece[..count]),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::Cursor;
+
+    use super::*;
+
+    #[test]
+    fn only_fhir_json_counts_as_read_by_the_chart() {
+        let padded = |start: &str| format!("{start}{}", " ".repeat(1 << 20));
+        let patient = r#"{"resourceType": "Patient", "id": "1"}"#;
+        for (file, expected) in [
+            (patient.to_owned(), true),
+            (padded(&format!("\u{feff} {patient}")), true),
+            (r#"{"name": "Ann"}"#.to_owned(), false),
+            ("<ClinicalDocument/>".to_owned(), false),
+            (padded("%PDF-1.7"), false),
+        ] {
+            assert_eq!(is_fhir(&mut Cursor::new(&file)).unwrap(), expected, "{}", file.trim());
         }
     }
 }

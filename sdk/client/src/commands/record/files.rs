@@ -18,7 +18,7 @@ use crate::session::from_sdk;
 /// Larger contents are split by their writer.
 const CONTENT_BYTES_MAX: u64 = 256 << 20;
 /// Up to this a file is read into memory.
-const WHOLE_BYTES_MAX: u64 = 512 << 10;
+pub(super) const WHOLE_BYTES_MAX: u64 = 512 << 10;
 /// The name that stands for standard input and output.
 pub(super) const STANDARD_STREAM: &str = "-";
 

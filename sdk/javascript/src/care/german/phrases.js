@@ -91,6 +91,12 @@ export const PHRASES = {
   "further entries: {0}": "weitere Einträge: {0}",
   "{0} has a document that was not read. Open it to read it.":
     "{0} enthält einen Anhang, der nicht ausgewertet wurde. Öffnen Sie ihn, um ihn zu lesen.",
+  "{0} has a file that was not read. Open it to read it.":
+    "{0} enthält eine Datei, die nicht ausgewertet wurde. Öffnen Sie sie, um sie zu lesen.",
+  "{0} has an allergy in a format older than FHIR R4. Read its details.":
+    "{0} enthält eine Allergie in einem älteren Format als FHIR R4. Lesen Sie ihre Details.",
+  "The drug is said to be free of something that the patient must not have. Check its ingredients. {0}":
+    "Das Arzneimittel soll frei von einem Stoff sein, der nicht gegeben werden darf. Prüfen Sie die Inhaltsstoffe. {0}",
   "its document or report was entered in error": "das zugehörige Dokument wurde irrtümlich erfasst",
   "its document has been replaced": "das zugehörige Dokument wurde ersetzt",
   "a document that lists it was replaced or withdrawn":
