@@ -307,7 +307,9 @@ async function disputing(cast) {
     "has objected to this before",
     "has blocked this person",
   );
-  await (await (await accept(stage, "former")).sees("you cannot act under it now")).page.close();
+  const blocked = await accept(stage, "former");
+  await blocked.sees("you cannot act under it now");
+  await blocked.page.close();
   await assert.rejects(read(former, note, "PATRQT"), { code: "CR-VLT-031" });
   await (await patient.go("#/")).sees("Gale Guardian is your guardian until");
   await (await patient.go("#/family")).click("Contest");
