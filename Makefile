@@ -69,6 +69,10 @@ reference: setup
 	build --bin carecord-manual
 	"$$CARGO_TARGET_DIR/debug/carecord-manual" write
 
+## docs: the manual as a site with navigation, search and diagrams, which opens without a server or a network
+docs:
+	scripts/docs.sh
+
 ## fuzz: every parser under libFuzzer, 10 minutes each: ONLY=name, MINUTES=1 for shorter runs
 fuzz: setup
 	scripts/fuzz.sh $(ONLY)
@@ -80,7 +84,7 @@ lint: setup
 	cargo fmt --all -- --check
 	cargo fmt --manifest-path tests/compat/fuzz/Cargo.toml -- --check
 	cargo tree --locked --manifest-path tests/compat/fuzz/Cargo.toml >/dev/null
-	shellcheck --external-sources --shell=bash scripts/{acceptance,archive,couchdb,deb,dist,image,insurers,javascript,kubernetes,profile-fits,program,python,released,rocksdb,semver,test-data,workflows}.sh .ci/run network/pack/debian/DEBIAN/p* tests/acceptance/checks/{.,deployment,soak}/*.sh
+	shellcheck --external-sources --shell=bash scripts/{acceptance,archive,couchdb,deb,dist,docs,image,insurers,javascript,kubernetes,profile-fits,program,python,released,rocksdb,semver,test-data,workflows}.sh .ci/run network/pack/debian/DEBIAN/p* tests/acceptance/checks/{.,deployment,soak}/*.sh
 	scripts/javascript.sh lint
 	scripts/python.sh lint
 	cargo clippy --workspace --all-targets --locked -- -D warnings
@@ -93,4 +97,4 @@ setup:
 help:
 	@sed -n 's/^## //p' Makefile
 
-.PHONY: demo portal program release deb image dist test acceptance compat reference fuzz lint setup help
+.PHONY: demo portal program release deb image dist test acceptance compat reference docs fuzz lint setup help

@@ -14,6 +14,8 @@ case $1 in
     $tools/biome ci --error-on-warnings
     $tools/tsc --project sdk/javascript
     $tools/tsc --project portal
+    install docs/site
+    $tools/tsc --project docs/site
     ;;
   install) for directory in "${@:2}"; do install "$directory"; done ;;
   check)
