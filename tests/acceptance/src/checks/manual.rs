@@ -46,7 +46,8 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "released-recipes",
         group: "promises",
-        goal: "The shell recipes in the manuals of 0.3.0 (6a5fa75) and 0.4.0 (afdb3a80) run as written with this program",
+        goal: "The shell recipes in the manuals of 0.3.0 (6a5fa75) and 0.4.0 (afdb3a80) run as written with this program, \
+               except that undoing a link has a second signature",
         work: |context| Box::pin(recipes::run_released(context, &[V030, LATEST])),
     },
 ];

@@ -74,7 +74,7 @@ rotation() {
 
 revocation() {
   local id
-  id=$(openssl x509 -noout -subject -in Laptop/users/eve/msp/signcerts/cert.pem | grep -o 'eve\..*')
+  id=$(on Hospital identity list --ca Hospital | grep -o 'eve\.[^ ]*' | sed -n 1p)
   on Hospital identity revoke "$id" --ca Hospital --crl eve.crl
   on Hospital cert revoke --crl eve.crl --org Hospital
   refused "access denied" on Laptop record list --as eve

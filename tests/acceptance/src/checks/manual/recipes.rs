@@ -52,6 +52,11 @@ pub(super) async fn run(context: &Context) -> Outcome<Finding> {
     Ok(problems.into_iter().fold(finding, Finding::remark))
 }
 
+/// One officer should never have been able to undo a link. The changelog tells users to make this change.
+const UNDO_LINK_ALONE: &str = "carecord office reopen carol-2 --as officer-1";
+const UNDO_LINK_TOGETHER: &str = "carecord office reopen carol-2 --as officer-1 || true
+carecord office reopen carol-2 --as registrar-b";
+
 /// Runs the manual of a release. A shortened run skips the pages whose recipes `manual-recipes` runs in the same form.
 pub(super) async fn run_released(context: &Context, commits: &[&str]) -> Outcome<Finding> {
     let current = recipes_in(&repository()?)?;
@@ -59,7 +64,10 @@ pub(super) async fn run_released(context: &Context, commits: &[&str]) -> Outcome
     let (mut tally, mut unchanged) = (Tally::default(), 0);
     for commit in commits {
         let checkout = checkout::clone(context, commit).await?;
-        let released = recipes_in(&Repository::open(&checkout).map_err(short)?)?;
+        let mut released = recipes_in(&Repository::open(&checkout).map_err(short)?)?;
+        for step in released.iter_mut().flat_map(|page| &mut page.steps) {
+            step.script = step.script.replace(UNDO_LINK_ALONE, UNDO_LINK_TOGETHER);
+        }
         // Two releases have pages of the same name.
         let work = context.work.join(commit);
         let context = Context { work, reports: context.reports.join(commit), ..context.clone() };
