@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 use crate::claims::opening::{AuthorisedService, MemberSecret, Salts};
 use crate::claims::outcome::{Accumulators, ClaimLines, EncounterFacts, Outcome};
 use crate::claims::{api, events::*, terms::Schedule};
+use crate::ids::Id;
 use crate::office::{CUSTODY_ACCESS, CustodyAccess};
 use crate::page::PAGE_MAX;
 use crate::questions::{QUESTION_CHANGED, QuestionChange};
@@ -155,7 +156,11 @@ fn transients() -> Vec<(&'static str, Value)> {
         Vec<api::YearUsage>: "elsewhere", "relatives";
         Vec<AuthorisedService>: "services";
         api::ClaimNote: "reason";
-        String: "number";
+        String: "number", "code";
+        Vec<Id>: "modifiers", "service";
+        Id: "original";
+        api::StatedDecision: "decision";
+        api::BenefitStatement: "statement";
         Vec<api::ClaimEvidence>: "evidence";
         api::ClaimAdoption: "adoption";
         Raw: "block";
@@ -177,7 +182,7 @@ fn limits() -> Vec<(&'static str, i64)> {
         claims: CLAIMS_MAX, NETWORK_MAX, CARRIED_MAX, AUTHORISATIONS_MAX, APPEAL_SECONDS_MAX, DAYS_MAX, PAST_MAX, LINES_MAX, CODES_MAX,
             DIAGNOSES_MAX, UNITS_MAX, AMOUNT_MAX, SERVICES_MAX, EXCLUDED_MAX, INSTALMENTS_MAX, OPENING_BYTES_MAX, KEYS_MAX, MEMBERS_MAX,
             HISTORY_MAX, ENROLMENTS_MAX, GROUPS_MAX, PAYEES_MAX, OFFSET_PLANS_MAX, EVIDENCE_MAX, NAMES_MAX, REFERENCE_BYTES_MAX,
-            TEXT_BYTES_MAX, ELSEWHERE_MAX, VERSIONS_MAX;
+            TEXT_BYTES_MAX, ELSEWHERE_MAX, VERSIONS_MAX, ADJUSTMENTS_MAX;
         research: PLACES_MAX, SMALLEST_MIN, LIFE_SECONDS_MAX, SEARCHES_MAX;
         appointments: PUBLISHED_MAX, DECLINES_MAX, OPEN_MAX, UPCOMING_MAX;
         telemetry: SAMPLES_MAX, BATCH_MS_MAX, AHEAD_MS_MAX, LEVEL_MAX, LINK_SECONDS_MAX;

@@ -7,6 +7,7 @@ use crate::support::Running;
 
 mod family;
 mod life_cycle;
+mod lists;
 
 const HOSPITAL: &str = "--patient alice --plan plan.json --as doctor-a";
 const INSURER: &str = "--plan plan.json --books books.json --as insurer-clerk";

@@ -3,16 +3,18 @@
 import { pieces } from "../../../sdk/javascript/src/bytes.js";
 import { isAbout } from "../../../sdk/javascript/src/claims/batch.js";
 import { today } from "../../../sdk/javascript/src/claims/days.js";
+import { withStatement } from "../../../sdk/javascript/src/claims/queries.js";
+import { unlessOlderPeer } from "../../../sdk/javascript/src/health/refusals.js";
 import { ownKeys } from "./bills/keys.js";
 import { paymentNotes } from "./bills/notes.js";
 import { circlesOf, ifEntered } from "./circles.js";
 import { billedMoney, isFinal } from "./claim.js";
 import { all } from "./sdk.js";
 
-/** @import { Channel, ClaimEntry, ClaimExplanation, Options, PaymentPlan } from "./model.js" */
+/** @import { Channel, ClaimEntry, ClaimExplanation, Options, PaymentPlan, StatedLine } from "./model.js" */
 /** @import { Person } from "./sdk.js" */
 /** @import { Session } from "./session.js" */
-/** @typedef {ClaimEntry & { there: Person, hasRecord: boolean, isLinked: boolean, plan?: PaymentPlan, explanation?: ClaimExplanation, collected?: number, noted: number }} Bill `noted` is what she says she has paid, and `collected` what the claim says */
+/** @typedef {ClaimEntry & { there: Person, hasRecord: boolean, isLinked: boolean, plan?: PaymentPlan, explanation?: ClaimExplanation, stated?: () => Promise<StatedLine[] | undefined>, collected?: number, noted: number }} Bill `noted` is what she says she has paid, and `collected` what the claim says */
 /** @typedef {Awaited<ReturnType<typeof billsOf>>} Bills */
 
 const DAY_SECONDS = 86_400;
@@ -75,7 +77,11 @@ async function insuranceAt(me, there, failed) {
   const bills = [];
   for (const some of pieces(listed, QUERIES_AT_ONCE))
     bills.push(...(await Promise.all(some.map((it) => explained(it, keys, failed)))));
-  return { bills, plans, benefits: () => ifEntered(benefits(me.id, today(there), keys)) };
+  const covers = async () => {
+    const found = await ifEntered(benefits(me.id, today(there), keys));
+    return Promise.all(found.map((cover) => withStatement(there, cover, keys)));
+  };
+  return { bills, plans, benefits: covers };
 }
 
 /** @param {Omit<Bill, "noted">} bill @param {Options} keys @param {() => void} failed @returns {Promise<Omit<Bill, "noted">>} */
@@ -86,7 +92,8 @@ async function explained(bill, keys, failed) {
       claims.explanation(id, keys),
       claims.breakdown(id, keys),
     ]);
-    return { ...bill, ...explanation.entry, explanation, collected: patientPaid };
+    const stated = async () => (await claims.claimFacts(id, keys).catch(unlessOlderPeer))?.stated;
+    return { ...bill, ...explanation.entry, explanation, stated, collected: patientPaid };
   } catch (error) {
     if (!bill.isLinked && !isAbout(error, "/adopt") && !isAbout(error, "/keys")) failed();
     return bill;

@@ -8,12 +8,14 @@ mod adoption;
 mod authorisations;
 mod batch;
 mod books;
+mod cards;
 mod carrying;
 mod channels;
 mod coverage;
 mod deciding;
 mod design;
 mod explaining;
+mod external;
 mod family;
 mod fhir;
 mod filing;
@@ -22,8 +24,11 @@ mod life_cycle;
 mod listing;
 mod members;
 pub(crate) mod named_patient;
+mod pages;
 mod paying;
 pub(crate) mod payment_plans;
+mod payment_runs;
+mod periods;
 mod plan_file;
 mod plans;
 mod prices;
@@ -31,6 +36,7 @@ mod remittances;
 mod reviews;
 #[cfg(feature = "cli")]
 pub(crate) mod roster;
+mod sealed_codes;
 
 use std::collections::{BTreeMap, VecDeque};
 use std::path::Path;
@@ -40,7 +46,7 @@ use carecord_chaincode::ErrorCode;
 pub use carecord_health::claims::api;
 use carecord_health::ids::{Id, MspId};
 use carecord_health::vocabulary::Role;
-use carecord_sdk::health::claims::{DecisionKey, OpenedBill};
+use carecord_sdk::health::claims::{DecisionKey, WholeClaim};
 
 use crate::acting::Acting;
 pub use crate::acting::Found;
@@ -50,15 +56,19 @@ use crate::session::{Session, from_sdk};
 pub use authorisations::{Limits, RequestFile};
 pub use batch::{Batch, Failed};
 use books::Books;
+pub use cards::Card;
 pub use coverage::CoverChanged;
 pub(crate) use deciding::pended;
 pub use design::{BenefitsFile, BlindedPlan, PlanDesign};
 pub use explaining::Explained;
+pub use external::Revision;
 pub use filing::{Filed, FilingOptions};
 pub use listing::Located;
 pub(crate) use listing::queue;
 pub use members::Member;
 pub use paying::PaymentOptions;
+pub use payment_runs::PaymentRun;
+pub use periods::check_periods;
 use plan_file::Part;
 pub use plan_file::PlanFile;
 pub use plans::{PlanSpec, ScheduledService, billed_currency};
@@ -75,6 +85,7 @@ pub struct Client {
     witnesses: Vec<MspId>,
     books: Arc<Books>,
     shared: Arc<Mutex<Shared>>,
+    warnings: Arc<Mutex<Vec<String>>>,
 }
 
 #[derive(Default)]
@@ -82,11 +93,10 @@ struct Shared {
     /// The channels in which the user is known to be registered.
     channels: BTreeMap<String, Arc<Acting>>,
     /// The records that were opened last. Each opening adds an entry to the member's audit log.
-    opened: VecDeque<(Id, OpenedBill)>,
+    opened: VecDeque<(Id, WholeClaim)>,
     clerk_keys: Option<Vec<DecisionKey>>,
     /// The keys found in records, by channel, insurer and member.
     record_keys: BTreeMap<(String, MspId, Id), api::MemberKey>,
-    warnings: Vec<String>,
 }
 
 impl Client {
@@ -106,6 +116,7 @@ impl Client {
             witnesses: Vec::new(),
             books: Arc::default(),
             shared: Arc::default(),
+            warnings: Arc::default(),
         }
     }
 
@@ -159,13 +170,20 @@ impl Client {
 
     /// What the user should know about the calls since the last time.
     pub fn take_warnings(&self) -> Vec<String> {
-        std::mem::take(&mut self.shared().warnings)
+        std::mem::take(&mut self.warnings.lock().unwrap_or_else(PoisonError::into_inner))
+    }
+
+    /// The same client, with warnings that no concurrent call takes or adds to.
+    #[must_use]
+    pub fn with_own_warnings(&self) -> Self {
+        Self { warnings: Arc::default(), ..self.clone() }
     }
 
     fn warn(&self, text: impl Into<String>) {
-        let (text, mut shared) = (text.into(), self.shared());
-        if shared.warnings.len() < WARNINGS_MAX && !shared.warnings.contains(&text) {
-            shared.warnings.push(text);
+        let text = text.into();
+        let mut warnings = self.warnings.lock().unwrap_or_else(PoisonError::into_inner);
+        if warnings.len() < WARNINGS_MAX && !warnings.contains(&text) {
+            warnings.push(text);
         }
     }
 

@@ -39,7 +39,7 @@ use crate::output::Output;
 use crate::session::Session;
 use crate::wallet::known_id;
 pub use batch::{Batch, Failed};
-pub use claims::{Bill, BillLine, Claims};
+pub use claims::{Bill, BillLine, Claims, SentClaim, WholeBill};
 pub use error::Error;
 pub use events::{Event, Events};
 pub use keys::Keys;
@@ -84,16 +84,21 @@ impl Options {
 
 /// Connects, and makes sure that the ledger knows this clerk with these keys.
 pub async fn connect(options: Options) -> Result<Insurer, Error> {
+    Ok(open(options).await?)
+}
+
+/// [`connect`] for a command, which needs the failure's exit code.
+#[doc(hidden)]
+pub async fn open(options: Options) -> Outcome<Insurer> {
     if options.plans.is_empty() {
         return Err(Failure::new(Code::Argument, "no plan is named")
-            .hint("`carecord claim plan` creates a plan file")
-            .into());
+            .hint("`carecord claim plan` creates a plan file"));
     }
     let me = acting(&options)?;
     let client = options.plans.iter().try_fold(Client::of(&me), |it, plan| it.with_plan(plan))?;
     let insurer = Insurer { me, client, patience: options.patience };
-    insurer.patiently(|| check_key(&insurer.me)).await?;
-    insurer.patiently(|| insurer.client.channels()).await?;
+    insurer.retrying(|| check_key(&insurer.me)).await?;
+    insurer.retrying(|| insurer.client.channels()).await?;
     Ok(insurer)
 }
 
@@ -150,20 +155,35 @@ impl Insurer {
         self.client.take_warnings()
     }
 
+    /// The client underneath, for the insurer's service.
+    #[doc(hidden)]
+    pub fn client(&self) -> &Client {
+        &self.client
+    }
+
+    /// Repeats a call while its failure may pass, for as long as [`Options::patience`] says.
+    #[doc(hidden)]
+    pub async fn retrying<T, F: Future<Output = Outcome<T>>>(
+        &self,
+        call: impl Fn() -> F,
+    ) -> Outcome<T> {
+        let begun = Instant::now();
+        loop {
+            let failure = match Box::pin(call()).await {
+                Ok(value) => return Ok(value),
+                Err(failure) => failure,
+            };
+            if !Error::from(failure.clone()).retryable || !self.wait_to_retry(begun).await {
+                return Err(failure);
+            }
+        }
+    }
+
     async fn patiently<T, F: Future<Output = Outcome<T>>>(
         &self,
         call: impl Fn() -> F,
     ) -> Result<T, Error> {
-        let begun = Instant::now();
-        loop {
-            let error = match Box::pin(call()).await {
-                Ok(value) => return Ok(value),
-                Err(failure) => Error::from(failure),
-            };
-            if !error.retryable || !self.wait_to_retry(begun).await {
-                return Err(error);
-            }
-        }
+        Ok(self.retrying(call).await?)
     }
 
     /// Pauses and returns true, unless the time for retries is over.

@@ -4,7 +4,7 @@ import json
 from collections.abc import Iterable
 from datetime import timedelta
 from os import PathLike
-from typing import Any, Protocol, Self, TypedDict, cast
+from typing import Any, NotRequired, Protocol, Self, TypedDict, cast
 
 from . import _native
 from ._calls import Batch, _Calls
@@ -45,8 +45,20 @@ class BillLine(TypedDict):
     units: int
 
 
-Bill = TypedDict("Bill", {"from": int, "until": int, "lines": list[BillLine]})
-"""What was done from its first day to its last, in days since 1970."""
+Bill = TypedDict(
+    "Bill",
+    {
+        "from": int,
+        "until": int,
+        "lines": list[BillLine],
+        "services": NotRequired[list[dict[str, Any]]],
+        "asSent": NotRequired[dict[str, Any] | None],
+    },
+)
+"""What was done from its first day to its last, in days since 1970.
+
+`services` has the modifiers and diagnoses, and `asSent` the hospital's own claim, unless its client is older than 0.5.0.
+"""
 
 
 class Event(TypedDict):

@@ -2,6 +2,7 @@
 
 use carecord_client::insurer::{Claim, ClaimFilter, EnrolOptions, Error, Id, Insurer};
 use serde::{Deserialize, Serialize};
+use serde_json::json;
 
 #[derive(Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -44,7 +45,7 @@ impl Call {
             Self::Get(id) => claims.get(&id).await.map(json),
             Self::Waiting => claims.waiting().await.map(json),
             Self::Unpaid => claims.unpaid().await.map(json),
-            Self::Open(claim) => claims.open(&claim).await.map(json),
+            Self::Open(claim) => claims.open_whole(&claim).await.map(json),
             Self::Propose(claim) => claims.propose(&claim).await.map(json),
             Self::Preview(claim) => claims.preview(&claim).await.map(json),
             Self::Decide(claim) => claims.decide(&claim).await.map(json),
@@ -58,11 +59,31 @@ impl Call {
             Self::Reopen(claim, reason) => claims.reopen(&claim, &reason).await.map(json),
             Self::Void(claim, reason) => claims.void(&claim, &reason).await.map(json),
             Self::Clear(claim) => claims.clear(&claim).await.map(json),
-            Self::Remit(claims, key) => payments.remit(&claims, &key).await.map(json),
-            Self::Pay(claims, key, reference) => {
-                payments.pay(&claims, &key, reference.as_deref()).await.map(json)
+            Self::Remit(claims, key) => {
+                let paid = payments.remit(&claims, &key).await?;
+                let mut answer = json!(paid);
+                for (position, remittance) in paid.iter().enumerate() {
+                    let plan = payments.advice(&remittance.id).await?.details.plan;
+                    answer[position]["currency"] = payments.currency(&plan)?.into();
+                }
+                Ok(json(answer))
             }
-            Self::Advice(id) => payments.advice(&id).await.map(json),
+            Self::Pay(claims, key, reference) => {
+                let batch = payments.pay(&claims, &key, reference.as_deref()).await?;
+                let mut answer = json!(batch);
+                for (position, details) in batch.done.iter().enumerate() {
+                    answer["done"][position]["remittance"]["currency"] =
+                        payments.currency(&details.plan)?.into();
+                }
+                Ok(json(answer))
+            }
+            Self::Advice(id) => {
+                let advice = payments.advice(&id).await?;
+                let mut answer = json!(advice);
+                answer["details"]["remittance"]["currency"] =
+                    payments.currency(&advice.details.plan)?.into();
+                Ok(json(answer))
+            }
             Self::Overpayments => payments.overpayments().await.map(json),
             Self::Enrol(patient, from, until, member_number, plan) => {
                 let options = EnrolOptions { member_number, plan };

@@ -17,8 +17,10 @@ use std::fmt;
 pub use dates::DateOrder;
 pub use fees::{Fee, PriceRow, basis_points, fee_schedule, price_list};
 pub use members::{MemberRow, RosterRow, members, roster};
-pub use remittance::remittance;
-pub use service_lines::service_lines;
+pub use remittance::{remittance, stated_remittance};
+pub use service_lines::{
+    Itemised, StatedClaim, StatedService, service_lines, stated_service_lines,
+};
 
 /// Why a row or a whole file is refused.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -16,7 +16,7 @@ use crate::{
     play::{Fields, Play, args},
 };
 
-const SIDES: &[&str] = &["insurer", "practitioner"];
+pub(super) const SIDES: &[&str] = &["insurer", "practitioner"];
 
 pub(super) fn work(play: &mut Play<'_>) -> Result<(), String> {
     cover(play)?;
@@ -28,12 +28,12 @@ pub(super) fn work(play: &mut Play<'_>) -> Result<(), String> {
     change_prices(play)
 }
 
-fn keys(c: &mut Cast) -> Fields {
+pub(super) fn keys(c: &mut Cast) -> Fields {
     let patient = c.known("patient").unwrap_or_default();
     vec![("keys", json!([{"patient": patient, "keys": [patient.repeat(2)]}]).to_string().into())]
 }
 
-fn keys_and(c: &mut Cast, name: &'static str, value: &Value) -> Fields {
+pub(super) fn keys_and(c: &mut Cast, name: &'static str, value: &Value) -> Fields {
     [keys(c), vec![(name, value.to_string().into())]].concat()
 }
 

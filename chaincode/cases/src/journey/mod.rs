@@ -8,6 +8,7 @@ mod channels;
 mod claims;
 mod consent;
 mod emergency;
+mod external_plans;
 mod homes;
 mod identity;
 mod keeping;
@@ -56,6 +57,7 @@ const PARTS: &[Part] = &[
     visits::take_place,
     |play| without_homes(play, claims::hand_in),
     |play| without_homes(play, member_accounts::work),
+    |play| without_homes(play, external_plans::work),
     people::relate,
     |play| without_homes(play, payments::pay),
     |play| without_homes(play, storage::keep),

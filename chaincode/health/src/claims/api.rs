@@ -6,6 +6,7 @@ mod annex;
 mod benefits;
 mod coverage;
 mod decision;
+mod external;
 mod filing;
 mod payment;
 
@@ -15,5 +16,6 @@ pub use annex::*;
 pub use benefits::*;
 pub use coverage::*;
 pub use decision::*;
+pub use external::*;
 pub use filing::*;
 pub use payment::*;

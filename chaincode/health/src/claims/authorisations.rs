@@ -6,12 +6,12 @@ use crate::{
     calendar,
     claims::{
         account::{Account, Address},
-        api::{AuthorisationAnswer, AuthorisationDetails, AuthorisationRequest},
+        api::{AuthorisationAnswer, AuthorisationDetails, AuthorisationRequest, OpenAuthorisation},
         coverage::{self, Covers},
         events::{CLAIM_PLAN_CHANGED, ThingChange},
         index, keys, lists, lookup,
         model::{Authorisation, Enrolment},
-        plan_options,
+        opening, plan_options, text,
     },
     error,
     ids::{Id, MspId},
@@ -64,6 +64,14 @@ pub(crate) fn request(
         withdrawn: None,
     };
     check(&new, "/request")?;
+    if keys::is_external(context, &new.plan)? {
+        let code: Option<String> = opening::optional(context, "code")?;
+        text::check_sealed(code.as_deref(), "/code")?;
+        let Authorisation { id, insurer, provider, .. } = &new.authorisation;
+        let key = keys::open_authorisation(insurer, id);
+        context.put(&key, &code)?;
+        policy::protect_both(context, insurer, provider, &[key])?;
+    }
     save(context, None, new)
 }
 
@@ -148,6 +156,21 @@ pub(crate) fn list(
     })
 }
 
+/// `OpenAuthorisations(after, limit)`.
+pub(crate) fn open(
+    context: &mut Context<'_>,
+    after: String,
+    limit: u32,
+) -> Result<Page<OpenAuthorisation>, ContractError> {
+    let insurer = person::caller(context)?.msp;
+    let source = (keys::OPEN_AUTHORISATION, &[insurer.as_str()][..]);
+    index::scan(context, source, after, limit, |context, ids| {
+        let code: Option<Option<String>> =
+            context.get(&keys::open_authorisation(&insurer, &ids[0]))?;
+        Ok(Some(OpenAuthorisation { details: load(context, &ids[0])?, code: code.flatten() }))
+    })
+}
+
 /// Where an account counts the units that are used of an authorisation.
 pub(super) fn units_used(account: &Account, provider: &MspId, id: &Id) -> Address {
     account.address(Some(provider), &["units", id.as_str()])
@@ -211,6 +234,9 @@ fn save(
     context.put(&written[1], &new)?;
     if let Some(old) = old {
         context.delete(&keys::authorisation_by_end(old))?;
+    }
+    if decision.is_some() && keys::is_external(context, &new.plan)? {
+        context.delete(&keys::open_authorisation(insurer, id))?;
     }
     if decision != Some(Decision::Deny) {
         written.push(keys::authorisation_by_end(&new));

@@ -105,7 +105,9 @@ fn covered(
         ),
     };
     let currency = options.billed.or_else(|| usage.currency_of(&plan.id));
-    let complete = is_readable && usage.unadopted(context, &covers, Some(start))?.is_empty();
+    // An external plan's accumulators are in the insurer's own system.
+    let is_counted = is_readable && !keys::is_external(context, &plan.id)?;
+    let complete = is_counted && usage.unadopted(context, &covers, Some(start))?.is_empty();
     let billed = currency.as_deref().unwrap_or_default();
     let used = usage
         .further_counters(billed)

@@ -92,10 +92,11 @@ impl Case {
         history.drain(..history.len().saturating_sub(HISTORY_MAX));
     }
 
-    /// Whether the member's cover is no longer what the decision assumed.
+    /// Whether the member's cover is no longer what the decision assumed. An insurer's own system judges that itself.
     pub(super) fn is_outdated(&self, covers: &Covers) -> bool {
         let mut lines = self.details.lines.iter().zip(&self.details.decision);
         self.header.tracking.state == ClaimState::Adjudicated
+            && self.details.stated.is_none()
             && lines.any(|(line, priced)| {
                 covers.gap(&self.header.claim.plan, line) != priced.cover_gap()
             })
@@ -161,6 +162,7 @@ impl Case {
     pub(super) fn reverse(&mut self, context: &mut Context<'_>) -> Result<(), ContractError> {
         self.count(context, u64::saturating_sub, u32::saturating_sub)?;
         self.details.decision.clear();
+        self.details.stated = None;
         self.mark_decided(context, &[], &[])
     }
 

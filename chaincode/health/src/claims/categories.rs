@@ -90,7 +90,7 @@ impl BenefitCategory {
 }
 
 impl CostSharing {
-    fn is_valid(&self) -> bool {
+    pub(super) fn is_valid(&self) -> bool {
         self.copay <= AMOUNT_MAX
             && self.coinsurance_bps <= BASIS
             && self.coinsurance_min.unwrap_or(0) <= self.coinsurance_max.unwrap_or(AMOUNT_MAX)

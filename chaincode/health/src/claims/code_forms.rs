@@ -2,7 +2,10 @@
 
 use carecord_chaincode::{Context, ContractError, codes};
 
-use crate::{claims::opening, person};
+use crate::{
+    claims::{opening, terms::Schedule},
+    person,
+};
 
 /// The URL of CPT.
 pub const CPT: &str = "http://www.ama-assn.org/go/cpt";
@@ -36,6 +39,9 @@ pub fn objection(coded: &str) -> Option<&'static str> {
 /// `CheckCodes()`.
 pub(crate) fn check(context: &mut Context<'_>) -> Result<(), ContractError> {
     person::caller(context)?;
+    if let Some(schedule) = opening::optional::<Schedule>(context, "schedule")? {
+        schedule.check()?;
+    }
     let all: Vec<String> = opening::plain(context, "codes")?;
     match all.iter().enumerate().find_map(|(position, it)| Some((position, objection(it)?))) {
         Some((position, why)) => Err(codes::VALUE

@@ -100,6 +100,10 @@ pub(super) fn check_adjudicate(
     {
         return refuse("the claim depends on the member's account");
     }
+    if keys::is_external(context, &claim.plan)? {
+        let reason = "the claim's plan is external, so the insurer's own system decides it";
+        return Err(error::STATE.because(reason));
+    }
     if context.bytes(&keys::prices(&claim.plan))?.is_some() {
         return refuse("the claim's plan has benefit categories or dated prices");
     }

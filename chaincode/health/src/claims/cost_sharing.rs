@@ -118,13 +118,16 @@ impl Split<'_> {
         }
     }
 
-    /// The member bears what exceeds the category's yearly benefit.
+    /// The member bears what exceeds the yearly benefit of the category, or of the whole plan.
     fn pay(&mut self, benefit: u64) {
-        let mut paid = benefit;
+        let mut paid = self.within_year(Accumulator::Benefit, benefit);
         if let Some(BenefitCategory { name, benefit_max: Some(most), .. }) = self.category {
             let counter = Counter::benefit_paid(self.line.year_start, name);
-            paid = self.within(&counter, *most, benefit);
+            paid = self.within(&counter, *most, paid);
             self.line.count(counter, paid);
+        }
+        if self.limit(Accumulator::Benefit).is_some() {
+            self.line.count(Counter::of(self.line.year_start, Accumulator::Benefit), paid);
         }
         self.line.leave_uncovered(benefit - paid);
         self.line.amounts.insurer = paid;

@@ -5,10 +5,10 @@ use carecord_chaincode::{Context, ContractError, codes};
 use crate::{
     calendar,
     claims::{
-        api::{CoverAction, CoverChange, CoverResult},
+        api::{CoverAction, CoverChange, CoverPeriod, CoverPeriods, CoverResult},
         coverage::{self, Covers, ENROLMENTS_MAX},
         events::{CLAIM_PLAN_CHANGED, ThingChange},
-        keys, lookup, members,
+        keys, lookup, member_keys, members,
         model::Enrolment,
         plan_options, review_queue,
     },
@@ -53,6 +53,53 @@ pub(crate) fn set_cover(
     let previous_plan = shortened.filter(|_| !is_ending).map(|(old, _)| old.plan.clone());
     context.event(CLAIM_PLAN_CHANGED, &ThingChange { id: enrolment.id.clone() })?;
     Ok(CoverResult { enrolment, previous_plan, review })
+}
+
+/// `SetPeriods(cover)`: returns whether claims may exist for the changed days.
+pub(crate) fn set_periods(
+    context: &mut Context<'_>,
+    cover: CoverPeriods,
+) -> Result<bool, ContractError> {
+    let clerk = person::caller(context)?;
+    plan_options::of_clerk(context, &clerk, &cover.plan)?;
+    let before = Covers::of_member(context, &clerk.msp, &cover.patient)?;
+    if !cover.periods.is_sorted_by(|one, next| one.until < next.from) {
+        return Err(codes::VALUE.because("the periods overlap, or are not in order").at("/cover"));
+    }
+    let mut after = Covers(before.0.clone());
+    // Claims refer to enrolments, so each period keeps the first one that it overlaps.
+    let mut unused = Vec::from_iter(
+        (0..before.0.len()).filter(|position| before.0[*position].plan == cover.plan),
+    );
+    for &CoverPeriod { from, until } in &cover.periods {
+        coverage::check_period(from, until, "/cover/periods")?;
+        let new = Enrolment {
+            id: member_keys::derive_id(cover.id.as_str().as_bytes(), &[&from.to_string()]),
+            plan: cover.plan.clone(),
+            insurer: clerk.msp.clone(),
+            member: cover.patient.clone(),
+            secret: cover.secret.clone(),
+            from,
+            until,
+            registered: context.now(),
+        };
+        let others = before.0.iter().filter(|other| other.plan != cover.plan);
+        refuse_overlap(others, &new, "/cover/periods")?;
+        match unused.iter().position(|position| before.0[*position].overlaps(from, until)) {
+            Some(found) => {
+                let kept = &mut after.0[unused.remove(found)];
+                kept.from = from;
+                kept.until = until;
+            }
+            None => after.0.push(new),
+        }
+    }
+    for position in unused {
+        end(&mut after.0[position], calendar::DAY_MIN - 1);
+    }
+    let review = save(context, &before, &after, "/cover")?;
+    context.event(CLAIM_PLAN_CHANGED, &ThingChange { id: cover.plan })?;
+    Ok(review)
 }
 
 /// Stores the enrolment of `Enroll`.
@@ -174,10 +221,11 @@ fn save(
         let first_changed = match old {
             Some(old) if old == new => continue,
             Some(old) if old.from == new.from => old.until.min(new.until) + 1,
-            Some(_) => new.from,
+            Some(old) => old.from.min(new.from),
             None => lookup::untaken(context, &key, &format!("{at}/id")).map(|()| new.from)?,
         };
-        check_parent(context, &Enrolment { from: first_changed, ..new.clone() }, at)?;
+        let added = Enrolment { from: first_changed.max(new.from), ..new.clone() };
+        check_parent(context, &added, at)?;
         context.put(&key, new)?;
         policy::protect(context, &new.insurer, &[key])?;
         context.put_bytes(&keys::cover(&new.member, &new.id), store::MARK)?;

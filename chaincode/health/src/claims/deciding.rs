@@ -16,7 +16,7 @@ use crate::{
         duplicates::Stage,
         explanation,
         header::Header,
-        holds, lifecycle, members,
+        holds, keys, lifecycle, members,
         opening::{self, AuthorisedService},
         permits::{self, Permits},
         plan_options, plan_rules, possible_duplicates,
@@ -83,7 +83,10 @@ pub(crate) fn preview(
     Ok(ClaimExplanation { entry, history, ..explanation::explain(context, case)? })
 }
 
-fn close_if_due(context: &mut Context<'_>, case: &mut Case) -> Result<bool, ContractError> {
+pub(super) fn close_if_due(
+    context: &mut Context<'_>,
+    case: &mut Case,
+) -> Result<bool, ContractError> {
     let is_due = case.header.must_close(context)?;
     if is_due {
         lifecycle::stop(context, case, ClaimState::Closed)?;
@@ -92,7 +95,7 @@ fn close_if_due(context: &mut Context<'_>, case: &mut Case) -> Result<bool, Cont
     Ok(is_due)
 }
 
-fn conclude(context: &Context<'_>, case: &mut Case) -> Result<(), ContractError> {
+pub(super) fn conclude(context: &Context<'_>, case: &mut Case) -> Result<(), ContractError> {
     case.header.tracking.decided_version = case.header.tracking.version;
     case.publish(ClaimState::Adjudicated, context.now())?;
     case.log(context.now(), None);
@@ -101,6 +104,10 @@ fn conclude(context: &Context<'_>, case: &mut Case) -> Result<(), ContractError>
 
 /// Replaces the claim's decision. Returns whether the caller gave the usage of other accounts.
 fn price(context: &mut Context<'_>, case: &mut Case) -> Result<bool, ContractError> {
+    if keys::is_external(context, &case.header.claim.plan)? {
+        let reason = "the claim's plan is external, so the insurer's own system decides it";
+        return Err(error::STATE.because(reason).at("/plan"));
+    }
     case.require_adopted()?;
     if case.details.lines.is_empty() {
         let reason = "the claim's lines are unknown, because its record could not be opened; the provider must replace it";
@@ -152,12 +159,14 @@ fn price_lines(context: &mut Context<'_>, case: &Case) -> Result<Vec<PricedLine>
             covers.gap(&plan.id, line).or_else(|| is_duplicate.then_some(LineReason::Duplicate)),
         );
     }
-    let (rules, prices) = plan_rules::load(context, &plan.id, details.schedule_salt.as_ref())?;
+    let (rules, prices) = plan_rules::load(context, &plan.id, details)?;
+    let pricing_modifiers: Vec<Id> = opening::optional(context, "modifiers")?.unwrap_or_default();
     let pricer = Pricer {
         terms: &plan.terms,
         options: &options,
         rules: &rules,
         prices: &prices,
+        pricing_modifiers: &pricing_modifiers,
         in_network: plan.network.contains(&claim.provider),
         lines,
         annex: details.annex.as_ref(),

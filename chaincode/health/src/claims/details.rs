@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     claims::{
-        api::{ClaimSettlement, ClaimStep, FilingAnnex, MemberKey, OtherPayer},
+        api::{ClaimSettlement, ClaimStep, FilingAnnex, MemberKey, OtherPayer, StatedDecision},
         counters::Counter,
         duplicates::Marker,
         opening::AuthorisedService,
@@ -53,6 +53,9 @@ pub(super) struct Details {
     pub stay_markers: BTreeSet<Marker>,
     /// The decision that counts in the accumulators. After a replacement it is still that of the earlier version.
     pub decision: Vec<PricedLine>,
+    /// What the insurer's system stated, if `decision` is made from that. Other claims are stored as an older peer stores them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stated: Option<StatedDecision>,
     pub decision_currency: String,
     /// What the header commits to.
     pub outcome: Option<Outcome>,

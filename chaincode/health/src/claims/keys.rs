@@ -21,6 +21,8 @@
 //! | `claimrules` plan | [`super::api::BenefitRules`], encrypted |
 //! | `claimlimits` plan | a list of [`super::api::YearlyLimit`] |
 //! | `claimprices` plan | a list of [`super::api::DatedPrice`], encrypted |
+//! | `claimlonglist` plan | `true`: its prices are in `claimpricepart` |
+//! | `claimpricepart` plan, the first two digits of a blinded code | the prices of those codes, encrypted |
 //! | `claimcover` patient, enrolment | a mark |
 //! | `claimreview` insurer, patient | the last claim that `Review` has checked |
 //! | `claimstate` claim | the claim's life cycle |
@@ -38,9 +40,15 @@
 //! | `claimremittance` id | [`super::api::RemittanceDetails`] |
 //! | `claimoverpaid` plan, payee | [`super::api::Overpayment`] |
 //! | `claimrefund` id | [`super::api::OverpaymentRefund`] |
+//! | `claimexternal` plan | `true`: the insurer's own system decides |
+//! | `claimauthopen` insurer, id | the encrypted code of an external plan's unanswered request, or null |
+//! | `claimcard` insurer, plan, patient | the encrypted card that the patient has shown |
+//! | `claimunsent` insurer, remittance | a mark: it is recorded, and not yet transferred |
 //! | `claimauthend` patient, plan, provider, last day, id | a mark, unless it is denied |
 //!
 //! Attributes are random ids, MSP ids, years, and marks: hashes that nobody can guess without the member's secret.
+
+use carecord_chaincode::{Context, ContractError};
 
 pub(super) use crate::state_keys::claims::{CLAIM, CLAIM_OF, CLAIM_OF_RECORD, claim, indexed};
 use crate::{
@@ -60,11 +68,32 @@ pub(super) const ENROLMENT: &str = "enrolment";
 pub(super) const AUTHORISATION: &str = "claimauth";
 pub(super) const REMITTANCE: &str = "remittance";
 pub(super) const AUTHORISATION_BY_END: &str = "claimauthend";
+pub(super) const OPEN_AUTHORISATION: &str = "claimauthopen";
+pub(super) const CARD: &str = "claimcard";
+pub(super) const UNSENT: &str = "claimunsent";
 pub(super) const SUMS: &str = "claimsum";
 pub(super) const PAYMENT_PLAN_OF: &str = "payplanof";
 
 pub(super) fn plan(id: &Id) -> String {
     build("claimplan", &[id.as_str()])
+}
+
+pub(super) fn external(plan: &Id) -> String {
+    build("claimexternal", &[plan.as_str()])
+}
+
+/// The read stays out of the read set, so that transactions under a computed plan are the same as on an older peer.
+/// That is safe because the mark is written with its plan, and never changes.
+pub(super) fn is_external(context: &mut Context<'_>, plan: &Id) -> Result<bool, ContractError> {
+    Ok(context.peek::<bool>(&external(plan))?.is_some())
+}
+
+pub(super) fn open_authorisation(insurer: &MspId, id: &Id) -> String {
+    build(OPEN_AUTHORISATION, &[insurer.as_str(), id.as_str()])
+}
+
+pub(super) fn unsent(insurer: &MspId, remittance: &Id) -> String {
+    build(UNSENT, &[insurer.as_str(), remittance.as_str()])
 }
 
 pub(super) fn rules(plan: &Id) -> String {
@@ -77,6 +106,18 @@ pub(super) fn limits(plan: &Id) -> String {
 
 pub(super) fn prices(plan: &Id) -> String {
     build("claimprices", &[plan.as_str()])
+}
+
+pub(super) fn long_list(plan: &Id) -> String {
+    build("claimlonglist", &[plan.as_str()])
+}
+
+pub(super) fn price_part(plan: &Id, tag: &Id) -> String {
+    build("claimpricepart", &[plan.as_str(), &tag.as_str()[..2]])
+}
+
+pub(super) fn card(insurer: &MspId, plan: &Id, patient: &Id) -> String {
+    build(CARD, &[insurer.as_str(), plan.as_str(), patient.as_str()])
 }
 
 pub(super) fn enrolment(id: &Id) -> String {

@@ -3,14 +3,14 @@
 use crate::{
     claims::{
         api::{
-            BenefitCategory, BenefitRules, CopayUnit, CostSharing, DatedPrice, FilingAnnex,
-            LineAnnex, LineReason,
+            BenefitCategory, BenefitRules, CopayUnit, CostSharing, FilingAnnex, LineAnnex,
+            LineReason,
         },
         categories::Selectors,
-        prices,
+        prices::{self, PriceList},
         pricing::{PricedLine, ServiceLine},
         rounding,
-        terms::Terms,
+        terms::{Service, Terms},
     },
     ids::Id,
     vocabulary::Unscheduled,
@@ -24,6 +24,10 @@ pub(super) struct RuledLine<'a> {
     annex: Option<&'a LineAnnex>,
     /// Of one unit.
     price: Option<u64>,
+    /// Whether the plan names its code, with or without a price for its date.
+    is_listed: bool,
+    /// The modifiers that this price is for.
+    priced_modifiers: &'a [Id],
     /// Whether an earlier category might match if the claim said more.
     is_unplaced: bool,
     is_in_stay: bool,
@@ -32,7 +36,7 @@ pub(super) struct RuledLine<'a> {
 impl<'a> RuledLine<'a> {
     pub(super) fn new(
         rules: &'a BenefitRules,
-        prices: &[DatedPrice],
+        prices: &'a PriceList,
         service: &'a ServiceLine,
         claim: Option<&'a FilingAnnex>,
         position: usize,
@@ -53,12 +57,16 @@ impl<'a> RuledLine<'a> {
             matches == Some(true)
         });
         is_unplaced |= lacks_place && category.is_none();
-        let price = prices::of_line(prices, service, &selectors.tags);
+        let (price, priced_modifiers) = prices::of_line(prices, service, &selectors.tags).unzip();
         Self {
             service,
             category,
             annex,
             price,
+            is_listed: price.is_some()
+                || !service.rules.is_empty()
+                || prices.names(&selectors.tags),
+            priced_modifiers: priced_modifiers.unwrap_or_default(),
             is_unplaced,
             is_in_stay: claim.is_some_and(|it| it.stay.is_some()),
         }
@@ -73,7 +81,7 @@ impl<'a> RuledLine<'a> {
         let is_excluded = self.service.excluded_diagnosis
             || self.service.rules.iter().any(|it| it.excluded)
             || self.category.is_some_and(|it| it.in_network.is_none());
-        let is_listed = self.price.is_some() || !self.service.rules.is_empty();
+        let is_listed = self.is_listed;
         let reasons = [
             (self.service.is_late(terms), LineReason::Late),
             (is_excluded, LineReason::Excluded),
@@ -83,25 +91,8 @@ impl<'a> RuledLine<'a> {
         reasons.into_iter().find_map(|(applies, reason)| applies.then_some(reason))
     }
 
-    /// Outside every category, the strictest of the schedule's entries applies.
     pub(super) fn sharing(&self, terms: &Terms, in_network: bool) -> Option<CostSharing> {
-        let rules = &self.service.rules;
-        match self.category {
-            Some(category) if self.is_in_network(in_network) => category.in_network.clone(),
-            Some(category) => category.out_of_network.clone(),
-            None => Some(CostSharing {
-                copay: rules.iter().map(|it| it.copay).max().unwrap_or(0),
-                copay_per: CopayUnit::Item,
-                copay_first: true,
-                deductible: rules.is_empty() || rules.iter().any(|it| it.deductible),
-                coinsurance_bps: if in_network {
-                    terms.coinsurance_bps
-                } else {
-                    terms.outside_bps?
-                },
-                ..CostSharing::default()
-            }),
-        }
+        sharing(self.category, &self.service.rules, terms, in_network)
     }
 
     /// The charge for so many of its units. Only the last one can be a fraction.
@@ -137,14 +128,19 @@ impl<'a> RuledLine<'a> {
     }
 
     /// Every reason why this decision would be a guess, because a release accepts them all.
-    pub(super) fn doubt(&self, rules: &BenefitRules, priced: &PricedLine) -> Option<String> {
+    pub(super) fn doubt(
+        &self,
+        rules: &BenefitRules,
+        pricing_modifiers: &[Id],
+        priced: &PricedLine,
+    ) -> Option<String> {
         if self.service.charge == 0 || !priced.blocks_duplicates() {
             return None;
         }
         let is_foreign = |known: &[Id], given: &[Id]| {
             !known.is_empty() && !given.is_empty() && !given.iter().any(|it| known.contains(it))
         };
-        let is_listed = self.price.is_some() || !self.service.rules.is_empty();
+        let is_listed = self.is_listed;
         let is_named = is_listed || self.category.is_some_and(|it| !it.codes.is_empty());
         let of_benefit = [
             (
@@ -156,7 +152,14 @@ impl<'a> RuledLine<'a> {
                 "has no place of service or claim type, and its benefit depends on that",
             ),
         ];
+        let lacks_price = |modifier: &Id| {
+            pricing_modifiers.contains(modifier) && !self.priced_modifiers.contains(modifier)
+        };
         let of_amount = [
+            (
+                self.price.is_some() && self.service.modifiers.iter().flatten().any(lacks_price),
+                "has a modifier that changes the payment, and the price list has no price for it",
+            ),
             (
                 self.price.is_some() && self.annex.is_some_and(|it| it.unclear_units == Some(true)),
                 "has a quantity that may not be in the units of its price",
@@ -177,5 +180,26 @@ impl<'a> RuledLine<'a> {
         let reasons = Vec::from_iter(all.filter_map(|(applies, why)| applies.then_some(*why)));
         (!reasons.is_empty())
             .then(|| format!("line {} {}", self.service.sequence, reasons.join("; it also ")))
+    }
+}
+
+/// What the member pays for a service. Outside every category, the strictest of its entries in the schedule applies.
+pub(super) fn sharing(
+    category: Option<&BenefitCategory>,
+    entries: &[Service],
+    terms: &Terms,
+    in_network: bool,
+) -> Option<CostSharing> {
+    match category {
+        Some(category) if in_network || category.emergency => category.in_network.clone(),
+        Some(category) => category.out_of_network.clone(),
+        None => Some(CostSharing {
+            copay: entries.iter().map(|entry| entry.copay).max().unwrap_or(0),
+            copay_per: CopayUnit::Item,
+            copay_first: true,
+            deductible: entries.is_empty() || entries.iter().any(|entry| entry.deductible),
+            coinsurance_bps: if in_network { terms.coinsurance_bps } else { terms.outside_bps? },
+            ..CostSharing::default()
+        }),
     }
 }

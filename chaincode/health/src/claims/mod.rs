@@ -3,6 +3,7 @@
 //! A claim's `header` is public. Its codes and diagnoses are an encrypted record in the vault. Its lines, decisions and
 //! payments are in the member's encrypted `account`, which the peers of insurer and provider open during a call.
 //! Both run the same `pricer`, and both must endorse each change. The path of a claim is `filing`, `deciding`, `payment`.
+//! Under an `external` plan, the insurer's own system takes the place of `deciding`.
 //!
 //! `Submit`, `Adjudicate` and `Remit` work on commitments alone: see [`opening`]. `adoption` moves their data into accounts.
 
@@ -13,6 +14,7 @@ mod amounts;
 pub mod api;
 pub(crate) mod authorisations;
 pub(crate) mod benefits;
+pub(crate) mod cards;
 pub(crate) mod carry;
 mod case;
 mod categories;
@@ -27,12 +29,14 @@ mod coverage;
 pub(crate) mod decide;
 pub(crate) mod deciding;
 pub(crate) mod decisions;
+pub(crate) mod desk;
 mod details;
 mod double_cover;
 mod duplicates;
 pub mod encounters;
 pub mod events;
 pub(crate) mod explanation;
+pub(crate) mod external;
 pub(crate) mod filing;
 pub(crate) mod header;
 pub(crate) mod holds;
@@ -72,11 +76,13 @@ mod reused_numbers;
 pub(crate) mod review;
 mod review_queue;
 pub mod rounding;
+mod stated_lines;
 mod submission;
 pub(crate) mod submit;
 mod tally;
 pub mod terms;
 mod text;
+pub(crate) mod transfers;
 pub mod trial;
 mod usage;
 mod version;
@@ -101,9 +107,10 @@ pub use payees::PAYEES_MAX;
 pub use payment::OFFSET_PLANS_MAX;
 pub use payplan::{DAYS_MAX, NewPaymentPlan, Payment, PaymentPlan, ReceivedInstalment};
 pub use plans::{Eligibility, NETWORK_MAX, NewAuthorisation, NewEnrolment, NewPlan};
-pub use prices::{PRICES_MAX, UNPRICED};
+pub use prices::{PRICES_MAX, PRICES_PER_VALUE, UNPRICED};
 pub use remit::{CLAIMS_MAX, NewRemittance};
 pub use replay::EVIDENCE_MAX;
+pub use stated_lines::ADJUSTMENTS_MAX;
 pub use submission::NAMES_MAX;
 pub use submit::{APPEAL_SECONDS_MAX, NewAppeal, NewClaim};
 pub(crate) use terms::{AMOUNT_MAX, EXCLUDED_MAX, SERVICES_MAX};

@@ -32,13 +32,23 @@ pub(super) fn check(
     if stored.as_ref().is_some_and(|it| it.owner != *patient || it.org != practitioner.msp) {
         return Err(absent());
     }
-    let draft = is_draft.then(|| Facts {
-        id: id.clone(),
-        tags: Vec::new(),
-        created: context.now(),
-        withdrawn: false,
-    });
-    let mut facts = draft.or_else(|| stored.as_ref().map(Facts::from)).ok_or_else(absent)?;
+    let draft = is_draft.then(|| draft(context, id));
+    let facts = draft.or_else(|| stored.as_ref().map(Facts::from)).ok_or_else(absent)?;
+    if is_given(context, plan, patient, facts)? { Ok(()) } else { Err(absent()) }
+}
+
+/// The facts of a record that would be stored now.
+pub(super) fn draft(context: &Context<'_>, id: &Id) -> Facts {
+    Facts { id: id.clone(), tags: Vec::new(), created: context.now(), withdrawn: false }
+}
+
+/// Whether somebody at the insurer may read a claim's record for payment.
+pub(super) fn is_given(
+    context: &mut Context<'_>,
+    plan: &Plan,
+    patient: &Id,
+    mut facts: Facts,
+) -> Result<bool, ContractError> {
     // It is about to be one of the insurer's claims, whether or not it was labelled as one.
     facts.tags.push(claimed_records::record_tag(&plan.insurer));
     // Read, so that a withdrawal that is ordered first makes the claim invalid.
@@ -47,7 +57,7 @@ pub(super) fn check(
     let may_stop = from_home::home(context, patient)?.is_none();
     let mut is_permitted = may_read(context, plan, &plan.clerk, patient, &facts)?;
     if is_permitted && may_stop {
-        return Ok(());
+        return Ok(true);
     }
     for member in index::ids(context, "member", &[plan.insurer.as_str()])? {
         let is_clerk =
@@ -57,7 +67,7 @@ pub(super) fn check(
             break;
         }
     }
-    if is_permitted { Ok(()) } else { Err(absent()) }
+    Ok(is_permitted)
 }
 
 fn may_read(

@@ -2,6 +2,8 @@
 //!
 //! Every filing brings that salt. So any copy of the plan file keeps working when prices change.
 
+use std::collections::BTreeSet;
+
 use carecord_chaincode::{Context, ContractError};
 use serde::{Serialize, de::DeserializeOwned};
 
@@ -10,13 +12,16 @@ use crate::{
         account,
         api::{BenefitRules, DatedPrice},
         cipher,
+        details::Details,
         events::{CLAIM_PLAN_CHANGED, ThingChange},
         keys,
         model::Plan,
         opening::{self, Kind},
-        plan_options, prices,
+        plan_options,
+        prices::{self, PRICES_PER_VALUE, PriceList},
         terms::Schedule,
     },
+    error,
     ids::Id,
     person, policy,
 };
@@ -57,17 +62,60 @@ pub(crate) fn set_prices(context: &mut Context<'_>, id: Id) -> Result<(), Contra
 fn add_prices(context: &mut Context<'_>, plan: &Plan, salt: &Id) -> Result<(), ContractError> {
     let key = keys::prices(&plan.id);
     let all = prices::merge(read(context, salt, &key)?, opening::plain(context, "prices")?)?;
-    write(context, plan, salt, key, &all)
+    if !is_long(context, &plan.id)? {
+        if all.len() <= PRICES_PER_VALUE {
+            return write(context, plan, salt, key, &all);
+        }
+        context.put(&keys::long_list(&plan.id), &true)?;
+        policy::protect(context, &plan.insurer, &[keys::long_list(&plan.id)])?;
+        write(context, plan, salt, key, &Vec::<DatedPrice>::new())?;
+    }
+    let part_of = |price: &DatedPrice| keys::price_part(&plan.id, &price.tag);
+    for new in all.chunk_by(|one, next| part_of(one) == part_of(next)) {
+        let key = part_of(&new[0]);
+        let part = prices::merge(read(context, salt, &key)?, new.to_vec())?;
+        if part.len() > PRICES_PER_VALUE {
+            return Err(error::LIMIT.because("the plan has no room for more dated prices"));
+        }
+        write(context, plan, salt, key, &part)?;
+    }
+    Ok(())
 }
 
-/// A claim without the salt was stored before plans had rules or dated prices.
+/// The read stays out of the read set, so that transactions under other plans are the same as on an older peer. That is safe
+/// because every caller reads the plan's single list too, which changes when the mark is written.
+fn is_long(context: &mut Context<'_>, plan: &Id) -> Result<bool, ContractError> {
+    Ok(context.peek::<bool>(&keys::long_list(plan))?.is_some())
+}
+
+/// The rules, and the prices that can apply to a claim. One without a salt was stored before plans had either.
 pub(super) fn load(
     context: &mut Context<'_>,
     plan: &Id,
-    salt: Option<&Id>,
-) -> Result<(BenefitRules, Vec<DatedPrice>), ContractError> {
-    let Some(salt) = salt else { return Ok(Default::default()) };
-    Ok((read(context, salt, &keys::rules(plan))?, read(context, salt, &keys::prices(plan))?))
+    claim: &Details,
+) -> Result<(BenefitRules, PriceList), ContractError> {
+    let Some(salt) = &claim.schedule_salt else { return Ok(Default::default()) };
+    let prices = read(context, salt, &keys::prices(plan))?;
+    let mut list = PriceList { prices, is_long: is_long(context, plan)? };
+    if list.is_long {
+        assert!(list.prices.is_empty(), "a long list is only in its parts");
+        let further =
+            claim.annex.iter().flat_map(|annex| &annex.lines).flat_map(|line| &line.codes);
+        let tags = claim.lines.iter().flat_map(|line| &line.tags).chain(further);
+        // The parts are in the order of their tags.
+        for key in BTreeSet::from_iter(tags.map(|tag| keys::price_part(plan, tag))) {
+            list.prices.extend(read::<Vec<DatedPrice>>(context, salt, &key)?);
+        }
+    }
+    Ok((rules(context, plan, salt)?, list))
+}
+
+pub(super) fn rules(
+    context: &mut Context<'_>,
+    plan: &Id,
+    salt: &Id,
+) -> Result<BenefitRules, ContractError> {
+    read(context, salt, &keys::rules(plan))
 }
 
 fn read<T: DeserializeOwned + Default>(

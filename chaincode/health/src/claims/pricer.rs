@@ -3,21 +3,25 @@
 use std::collections::BTreeSet;
 
 use crate::claims::{
-    api::{BenefitRules, CopayUnit, DatedPrice, FilingAnnex, LineReason, OtherPayer, PlanOptions},
+    api::{BenefitRules, CopayUnit, FilingAnnex, LineReason, OtherPayer, PlanOptions},
     coordination,
     cost_sharing::{SharedCopay, Split},
     counters::Counters,
     line_rules::RuledLine,
+    prices::PriceList,
     pricing::{Permit, PricedLine, ServiceLine},
     terms::Terms,
 };
+use crate::ids::Id;
 
 /// A claim under its plan.
 pub(super) struct Pricer<'a> {
     pub terms: &'a Terms,
     pub options: &'a PlanOptions,
     pub rules: &'a BenefitRules,
-    pub prices: &'a [DatedPrice],
+    pub prices: &'a PriceList,
+    /// The blinded modifiers that change a payment. A line with one needs a price for it.
+    pub pricing_modifiers: &'a [Id],
     pub in_network: bool,
     pub lines: &'a [ServiceLine],
     pub annex: Option<&'a FilingAnnex>,
@@ -50,7 +54,7 @@ impl Pricer<'_> {
             };
             priced.category = line.category.map(|it| it.name.clone());
             priced.thousandths = line.service.thousandths;
-            doubts.extend(line.doubt(self.rules, &priced));
+            doubts.extend(line.doubt(self.rules, self.pricing_modifiers, &priced));
             counters.add(priced.counts());
             lines.push(priced);
         }

@@ -257,6 +257,7 @@ impl PricedLine {
             *amount = match counter.accumulator() {
                 Some(Accumulator::DrugOutOfPocket | Accumulator::OutsideOutOfPocket) => cost,
                 Some(Accumulator::Coinsurance) => self.amounts.coinsurance,
+                Some(Accumulator::Benefit) => self.amounts.insurer,
                 None if counter.is_benefit_paid() => self.amounts.insurer,
                 _ => *amount,
             };

@@ -5,7 +5,7 @@ use carecord_chaincode::{Context, ContractError};
 use crate::{
     claims::{
         account::{Account, Address},
-        api::{RemittanceAdvice, RemittanceDetails, RemittedServices},
+        api::{RemittanceAdvice, RemittanceDetails, RemittedDecision, RemittedServices},
         case::Case,
         explanation,
         header::Header,
@@ -69,6 +69,22 @@ pub(crate) fn services(
     Ok(all)
 }
 
+/// `RemittedDecisions(remittanceId)`. It has only the claims of external plans.
+pub(crate) fn decisions(
+    context: &mut Context<'_>,
+    id: Id,
+) -> Result<Vec<RemittedDecision>, ContractError> {
+    let mut all = Vec::new();
+    for line in advice(context, id.clone())?.lines {
+        let claim = Header::load(context, &line.claim)?.claim;
+        let account = Account::open(context, &claim.insurer, &claim.patient)?;
+        all.extend(
+            account.get::<RemittedDecision>(context, &decision_address(&account, &claim, &id))?,
+        );
+    }
+    Ok(all)
+}
+
 /// Keeps a claim's lines as they are paid now. Call it before the settlement is added to the claim.
 pub(super) fn store_services(
     context: &mut Context<'_>,
@@ -81,6 +97,19 @@ pub(super) fn store_services(
         Some(id) => account.get(context, &services_address(account, claim, id))?,
         None => None,
     };
+    if keys::is_external(context, &claim.plan)? {
+        let before: Option<RemittedDecision> = match last.and_then(|last| last.remittance.as_ref())
+        {
+            Some(id) => account.get(context, &decision_address(account, claim, id))?,
+            None => None,
+        };
+        let stated = RemittedDecision {
+            claim: claim.id.clone(),
+            reversed: before.and_then(|before| before.decision),
+            decision: details.stated.clone().filter(|_| header.tracking.payee == *payee),
+        };
+        account.put(decision_address(account, claim, &remittance.id), &stated)?;
+    }
     let decision = if header.tracking.payee == *payee { &details.decision[..] } else { &[] };
     let services = RemittedServices {
         claim: claim.id.clone(),
@@ -95,11 +124,15 @@ fn services_address(account: &Account, claim: &Claim, remittance: &Id) -> Addres
     account.address(Some(&claim.provider), &["services", remittance.as_str(), claim.id.as_str()])
 }
 
+fn decision_address(account: &Account, claim: &Claim, remittance: &Id) -> Address {
+    account.address(Some(&claim.provider), &["stated", remittance.as_str(), claim.id.as_str()])
+}
+
 pub(super) fn line_address(account: &Account, claim: &Claim, remittance: &Id) -> Address {
     account.address(Some(&claim.provider), &["remittance", remittance.as_str(), claim.id.as_str()])
 }
 
-fn find(
+pub(super) fn find(
     context: &mut Context<'_>,
     caller: &Subject,
     id: &Id,

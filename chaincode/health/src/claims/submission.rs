@@ -8,6 +8,7 @@ use crate::{
         account::{self, Account, Address},
         api::{Filing, FilingAnnex, FilingLine, NewFiling, PlanOptions},
         coverage::{self, Covers},
+        keys,
         model::Plan,
         names::Names,
         opening::{self, Kind},
@@ -104,7 +105,8 @@ impl Submission {
             (plan_rules::schedule(context, &self.plan)?, calendar::day(context.now()));
         let mut lines = services(&claim, &filing.lines, annex.as_ref(), &schedule, today)?;
         annex.iter().try_for_each(|it| check_prior_results(it, filing))?;
-        let has_rules = plan_rules::exist(context, &new.plan)?;
+        let is_external = keys::is_external(context, &new.plan)?;
+        let has_rules = is_external || plan_rules::exist(context, &new.plan)?;
         // A facility and a physician each bill their own part of a service under the same code.
         // Other plans may have stored claims without this modifier, whose duplicates must still be found.
         if has_rules
@@ -132,6 +134,10 @@ impl Submission {
         // Otherwise the annex is left out, so that a claim which was filed without one is still recognised.
         if annex.as_ref().is_some_and(|it| it.patient_paid > 0) || has_rules {
             said.extend(account::encode(&annex)?);
+        }
+        // The insurer's system may decide by any field of the claim, so each correction of one is a new version.
+        if is_external {
+            said.extend(account::encode(&opening::optional::<Id>(context, "original")?)?);
         }
         let hash = account.blind(&["content", &String::from_utf8_lossy(&said)]);
         let commitment = opening::commitment(Kind::Claim, &bytes);

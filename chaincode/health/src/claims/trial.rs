@@ -13,7 +13,7 @@ use crate::{
         explanation,
         outcome::ClaimLines,
         pricer::Pricer,
-        prices,
+        prices::{self, PRICES_PER_VALUE, PriceList},
         pricing::{Permit, PricedLine, ServiceLine},
         submission,
         terms::{Schedule, Terms},
@@ -27,7 +27,8 @@ pub struct Trial {
     options: PlanOptions,
     schedule: Schedule,
     rules: BenefitRules,
-    prices: Vec<DatedPrice>,
+    prices: PriceList,
+    pricing_modifiers: Vec<Id>,
     /// What each member's claims have counted.
     counts: Vec<(usize, Counter, u64)>,
 }
@@ -70,7 +71,22 @@ impl Trial {
         schedule.check()?;
         rules.check()?;
         let prices = prices::merge(Vec::new(), prices)?;
-        Ok(Self { terms, options, schedule, rules, prices, counts: Vec::new() })
+        let prices = PriceList { is_long: prices.len() > PRICES_PER_VALUE, prices };
+        Ok(Self {
+            terms,
+            options,
+            schedule,
+            rules,
+            prices,
+            pricing_modifiers: Vec::new(),
+            counts: Vec::new(),
+        })
+    }
+
+    /// Holds a line that has one of these blinded modifiers, and no price for it.
+    #[must_use]
+    pub fn with_pricing_modifiers(self, pricing_modifiers: Vec<Id>) -> Self {
+        Self { pricing_modifiers, ..self }
     }
 
     /// Decides the next claim of the family's member with this number.
@@ -80,7 +96,7 @@ impl Trial {
         sample: &Sample,
         in_network: bool,
     ) -> Result<Tried, ContractError> {
-        let Self { terms, options, schedule, rules, prices, counts } = self;
+        let Self { terms, options, schedule, rules, prices, pricing_modifiers, counts } = self;
         let (annex, other_payer) = (Some(&sample.annex), sample.other_payer.as_ref());
         let mut lines =
             submission::services(&sample.claim, &sample.lines, annex, schedule, calendar::DAY_MAX)?;
@@ -89,8 +105,17 @@ impl Trial {
             Some((if whose == member { counter } else { counter.for_relatives()? }, amount))
         });
         let permits = lines.iter().flat_map(ServiceLine::tags_to_authorise).map(permit).collect();
-        let pricer =
-            Pricer { terms, options, rules, prices, in_network, lines: &lines, annex, other_payer };
+        let pricer = Pricer {
+            terms,
+            options,
+            rules,
+            prices,
+            pricing_modifiers,
+            in_network,
+            lines: &lines,
+            annex,
+            other_payer,
+        };
         let mut priced =
             pricer.price(Counters::default().plus(seen), permits, &vec![None; lines.len()]);
         for line in &mut priced.lines {

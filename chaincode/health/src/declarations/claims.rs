@@ -7,10 +7,10 @@ use super::Reason::GivesNoAccess;
 use super::declare;
 use crate::claims::events::{CLAIM_CHANGED, CLAIM_PAYMENT, CLAIM_PLAN_CHANGED};
 use crate::claims::{
-    ADJUDICATE_TRANSIENT, adoption, authorisations, benefits, carry, code_forms, cover_change,
-    decide, deciding, decisions, encounters, explanation, filing, holds, lifecycle, lists, members,
-    migration, overpayments, payees, payment, payplan, plan_options, plan_rules, plans, queues,
-    remit, remittances, replay, review, submit,
+    ADJUDICATE_TRANSIENT, adoption, authorisations, benefits, cards, carry, code_forms,
+    cover_change, decide, deciding, decisions, desk, encounters, explanation, external, filing,
+    holds, lifecycle, lists, members, migration, overpayments, payees, payment, payplan,
+    plan_options, plan_rules, plans, queues, remit, remittances, replay, review, submit, transfers,
 };
 use crate::error::{
     ABSENT, FOREIGN, FUNDS, LIMIT, NOT_TRANSFERABLE, OPENING, ORG, PERSON, STATE, TAKEN,
@@ -298,12 +298,12 @@ declare! {
     }
 
     evaluate CheckCodes() => code_forms::check {
-        description: "refuses a plan's code that no claim can have",
+        description: "refuses a plan's code that no claim can have, or a schedule that no claim could be filed under",
         roles: [Insurer],
         route: Main,
         audit: Query,
         errors: [PERSON, codes::VALUE],
-        transient: &["codes"],
+        transient: &["codes", "schedule"],
     }
 
     submit SetPrices(planId) => plan_rules::set_prices {
@@ -472,6 +472,7 @@ declare! {
         audit: Unlogged(GivesNoAccess),
         errors: [PERSON, ABSENT, LIMIT, codes::VALUE, TAKEN],
         events: [CLAIM_PLAN_CHANGED],
+        transient: &["code"],
     }
 
     submit AnswerAuthorisation(answer) => authorisations::answer {
@@ -507,7 +508,7 @@ declare! {
         route: Main,
         audit: Query,
         errors: [PERSON, ABSENT, LIMIT, OPENING, codes::VALUE, TAKEN, STATE],
-        transient: &["keys", "filing", "claim", "schedule", "annex"],
+        transient: &["keys", "filing", "claim", "schedule", "annex", "original"],
     }
 
     submit File(claim) => filing::file {
@@ -517,7 +518,7 @@ declare! {
         audit: Logged,
         errors: [PERSON, ABSENT, LIMIT, OPENING, codes::VALUE, TAKEN, STATE],
         events: [CLAIM_CHANGED],
-        transient: &["keys", "filing", "claim", "schedule", "annex"],
+        transient: &["keys", "filing", "claim", "schedule", "annex", "original"],
     }
 
     evaluate Preview(claimId) => deciding::preview {
@@ -526,7 +527,7 @@ declare! {
         route: Main,
         audit: Query,
         errors: [PERSON, ABSENT, LIMIT, OPENING, codes::VALUE, STATE],
-        transient: &["keys", "elsewhere", "services", "relatives"],
+        transient: &["keys", "elsewhere", "services", "relatives", "modifiers"],
     }
 
     submit Decide(claimId, confirms) => deciding::decide {
@@ -536,7 +537,7 @@ declare! {
         audit: Logged,
         errors: [PERSON, ABSENT, LIMIT, OPENING, codes::VALUE, STATE],
         events: [CLAIM_CHANGED],
-        transient: &["keys", "elsewhere", "services", "relatives"],
+        transient: &["keys", "elsewhere", "services", "relatives", "modifiers"],
     }
 
     submit Deny(claimId) => lifecycle::deny {
@@ -716,6 +717,131 @@ declare! {
         roles: [Patient, Practitioner, Insurer],
         route: Main,
         audit: Query,
+        errors: [PERSON, ABSENT],
+    }
+
+    submit RegisterExternalPlan(plan, options) => external::register {
+        description: "registers a plan whose claims the insurer's own system decides",
+        roles: [Insurer],
+        route: Main,
+        audit: Unlogged(GivesNoAccess),
+        errors: [PERSON, ABSENT, TAKEN, codes::VALUE],
+        events: [CLAIM_PLAN_CHANGED],
+    }
+
+    submit StateDecision(claimId, version, round) => external::decide {
+        description: "records the insurer's own decision on a claim of an external plan",
+        roles: [Insurer],
+        route: Main,
+        audit: Logged,
+        errors: [PERSON, ABSENT, LIMIT, OPENING, codes::VALUE, STATE],
+        events: [CLAIM_CHANGED],
+        transient: &["keys", "decision"],
+    }
+
+    evaluate ClaimFacts(claimId) => external::facts {
+        description: "returns a claim's member number, first insurer's result and stated adjustments",
+        roles: [Patient, Practitioner, Insurer],
+        route: Main,
+        audit: Query,
+        errors: [PERSON, ABSENT, OPENING, codes::VALUE],
+        transient: &["keys"],
+    }
+
+    evaluate RemittedDecisions(remittanceId) => remittances::decisions {
+        description: "returns the stated decisions behind a remittance",
+        roles: [Patient, Practitioner, Insurer],
+        route: Main,
+        audit: Query,
+        errors: [PERSON, ABSENT, codes::VALUE],
+        transient: &["keys"],
+    }
+
+    submit StateBenefits(planId, patientId, asOf) => desk::state {
+        description: "records a member's benefits under an external plan",
+        roles: [Insurer],
+        route: Main,
+        audit: Unlogged(GivesNoAccess),
+        errors: [PERSON, ABSENT, LIMIT, OPENING, codes::VALUE, STATE],
+        transient: &["keys", "statement"],
+    }
+
+    evaluate DeskBenefits(planId, patientId, day) => desk::get {
+        description: "returns a member's copays, and whether they have consented to claims",
+        roles: [Patient, Practitioner, Insurer],
+        route: Main,
+        audit: Query,
+        errors: [PERSON, ABSENT, LIMIT, OPENING, codes::VALUE],
+        transient: &["keys", "schedule", "service"],
+    }
+
+    evaluate OpenAuthorisations(after, limit) => authorisations::open {
+        description: "lists the unanswered requests for prior authorisation under external plans",
+        roles: [Insurer],
+        route: Main,
+        audit: Query,
+        errors: [PERSON, codes::VALUE],
+    }
+
+    submit SetPeriods(cover) => cover_change::set_periods {
+        description: "sets all of a member's periods of cover under a plan",
+        roles: [Insurer],
+        route: Main,
+        audit: Unlogged(GivesNoAccess),
+        errors: [PERSON, ABSENT, LIMIT, codes::VALUE, TAKEN, STATE],
+        events: [CLAIM_PLAN_CHANGED],
+    }
+
+    submit PresentCard(planId, patientId, sealed) => cards::present {
+        description: "tells the insurer which insurance card a patient has shown",
+        roles: [Practitioner],
+        route: Main,
+        audit: Unlogged(GivesNoAccess),
+        errors: [PERSON, ABSENT, LIMIT, codes::VALUE],
+        events: [CLAIM_PLAN_CHANGED],
+    }
+
+    evaluate PresentedCards(after, limit) => cards::list {
+        description: "lists the insurance cards that are not matched yet",
+        roles: [Insurer],
+        route: Main,
+        audit: Query,
+        errors: [PERSON, codes::VALUE],
+    }
+
+    submit RemoveCard(card) => cards::remove {
+        description: "takes an insurance card off that list",
+        roles: [Insurer],
+        route: Main,
+        audit: Unlogged(GivesNoAccess),
+        errors: [PERSON, ABSENT],
+    }
+
+    submit RecordPayment(payment) => transfers::record {
+        description: "pays like Pay, and lists a bank payment until it is marked as sent",
+        roles: [Insurer],
+        route: Main,
+        audit: Unlogged(GivesNoAccess),
+        errors: [
+            PERSON, ABSENT, LIMIT, OPENING, codes::VALUE, TAKEN, STATE, FUNDS, NOT_TRANSFERABLE,
+        ],
+        events: [CLAIM_PAYMENT],
+        transient: &["keys"],
+    }
+
+    evaluate UnsentPayments(after, limit) => transfers::unsent {
+        description: "lists the recorded bank payments that are still to transfer",
+        roles: [Insurer],
+        route: Main,
+        audit: Query,
+        errors: [PERSON, codes::VALUE],
+    }
+
+    submit MarkPaymentSent(remittanceId) => transfers::mark_sent {
+        description: "records that a payment has gone to the bank",
+        roles: [Insurer],
+        route: Main,
+        audit: Unlogged(GivesNoAccess),
         errors: [PERSON, ABSENT],
     }
 }

@@ -6,7 +6,7 @@ import { callout, card, facts, faint, row, rows, table } from "../parts.js";
 import { moment, t } from "../texts.js";
 
 /** @import { Child } from "../dom.js" */
-/** @import { Benefits, ClaimAmounts, ClaimEntry, ClaimExplanation } from "../model.js" */
+/** @import { Benefits, ClaimAmounts, ClaimEntry, ClaimExplanation, DeskBenefits, StatedLine } from "../model.js" */
 /** @import { Session } from "../session.js" */
 
 /** @param {Session} me @param {ClaimEntry} entry @param {ClaimExplanation} [explanation] */
@@ -36,8 +36,8 @@ export function claimFacts(me, entry, explanation) {
   ];
 }
 
-/** @param {ClaimExplanation} explanation @param {{ names?: string[], isOwn?: boolean, isPreview?: boolean }} how */
-export function lineTable(explanation, { names = [], isOwn, isPreview }) {
+/** @param {ClaimExplanation} explanation @param {{ names?: string[], isOwn?: boolean, isPreview?: boolean, stated?: StatedLine[] }} how */
+export function lineTable(explanation, { names = [], isOwn, isPreview, stated = [] }) {
   const { lines, totals, currency, decided, entry } = explanation;
   const hasShares = decided && (isPreview || !entry.waiting);
   /** @type {[keyof ClaimAmounts, string][]} */
@@ -59,7 +59,11 @@ export function lineTable(explanation, { names = [], isOwn, isPreview }) {
     t("Services"),
     [t("Service"), ...columns.map(([, heading]) => heading), ...(hasShares ? [t("Why")] : [])],
     [
-      ...lines.map((line, at) => [described[at], ...cells(line.amounts), ...why(reasonsOf(line, currency))]),
+      ...lines.map((line, at) => [
+        described[at],
+        ...cells(line.amounts),
+        ...why(stated[at] ? statedReasons(stated[at], currency) : reasonsOf(line, currency)),
+      ]),
       [t("Total"), ...cells(totals)].map((it) => h("strong", {}, it)),
     ],
   );
@@ -72,6 +76,23 @@ const reasonsOf = ({ reasons, amounts }, currency) =>
     const hasAmount = it === "copay" || it === "deductible" || it === "coinsurance";
     return h("div", { "data-reason": it }, reasonsText([it]), hasAmount && `: ${billedMoney(amounts[it], currency)}`);
   });
+
+/** X12's reason codes for the parts of a member's share. @type {Record<string, "deductible" | "coinsurance" | "copay">} */
+const COST_SHARING = { "PR-1": "deductible", "PR-2": "coinsurance", "PR-3": "copay" };
+
+/** What the insurer's own system has said, with the codes that its staff will ask for. @param {StatedLine} line @param {string} currency */
+function statedReasons({ adjustments, remarks }, currency) {
+  const parts = adjustments.map(({ group, reason, amount }) => {
+    const values = { code: `${group}-${reason}`, amount: billedMoney(amount, currency) };
+    const known = COST_SHARING[values.code];
+    if (known) return `${reasonsText([known])}: ${values.amount}`;
+    return group === "PR"
+      ? t("Owed by the patient: {amount} (insurer's reason {code})", values)
+      : t("Not owed by the patient: {amount} (insurer's reason {code})", values);
+  });
+  const all = [...parts, ...remarks.map((code) => t("Insurer's remark {code}", { code }))];
+  return (all.length ? all : [reasonsText(["covered"])]).map((text) => h("div", {}, text));
+}
 
 /** @param {Session} me @param {ClaimExplanation} explanation */
 export function historyCard(me, { history, settlements, currency }) {
@@ -96,7 +117,7 @@ export function historyCard(me, { history, settlements, currency }) {
   );
 }
 
-/** @param {Session} me @param {Benefits} benefits */
+/** @param {Session} me @param {Benefits & { external?: DeskBenefits }} benefits */
 export function benefitFacts(me, benefits) {
   const { plan, enrolment, elsewhereAsOf } = benefits;
   if (!plan || !enrolment) return faint(t("No insurance cover is recorded for today."));
@@ -106,11 +127,16 @@ export function benefitFacts(me, benefits) {
     typeof rest === "number"
       ? t("{left} of {total} remaining", { left: amount(rest), total: amount(total) })
       : t("{total}, remaining amount not known", { total: amount(total) });
+  /** @type {[string, Child][]} */
+  const cover = [
+    [t("Insurer"), me.organisation(plan.insurer)],
+    [t("Current period ends"), dateOf(enrolment.until)],
+    [t("Benefit year"), datesOf(benefits.yearStart, benefits.yearEnd)],
+  ];
+  if (benefits.external) return statedBenefits(cover, benefits.external, amount);
   return [
     facts([
-      [t("Insurer"), me.organisation(plan.insurer)],
-      [t("Current period ends"), dateOf(enrolment.until)],
-      [t("Benefit year"), datesOf(benefits.yearStart, benefits.yearEnd)],
+      ...cover,
       [t("Deductible"), terms.deductible ? left(benefits.deductibleLeft, terms.deductible) : t("No deductible")],
       [t("Coinsurance"), t("{percent}% of the allowed amount", { percent: terms.coinsuranceBps / 100 })],
       [
@@ -120,5 +146,34 @@ export function benefitFacts(me, benefits) {
     ]),
     !benefits.inNetwork && faint(t("This hospital is out of network, so other terms apply.")),
     elsewhereAsOf ? faint(t("Includes other hospitals as of {moment}.", { moment: moment(elsewhereAsOf) })) : undefined,
+  ];
+}
+
+/** @param {[string, Child][]} cover @param {DeskBenefits} desk @param {(minor: number) => string} amount */
+function statedBenefits(cover, { benefits, stated }, amount) {
+  const { services = [], deductibleLeft, outOfPocketLeft } = benefits ?? {};
+  /** @type {[string, Child][]} */
+  const costs = services.map(({ name, sharing }) => {
+    if (!sharing) return [name ?? "", t("Not covered")];
+    const values = { copay: amount(sharing.copay), percent: sharing.coinsuranceBps / 100 };
+    const cost = sharing.deductible
+      ? t("Copay {copay}, the deductible, and {percent}% of the rest", values)
+      : t("Copay {copay}, and {percent}% of the rest", values);
+    return [name ?? "", cost];
+  });
+  return [
+    facts([
+      ...cover,
+      [t("Deductible remaining"), typeof deductibleLeft === "number" && amount(deductibleLeft)],
+      [t("Out-of-pocket remaining"), typeof outOfPocketLeft === "number" && amount(outOfPocketLeft)],
+      ...costs,
+    ]),
+    faint(
+      stated
+        ? t("As stated by the insurer on {moment}. Ask the insurer about anything that is not shown.", {
+            moment: moment(stated),
+          })
+        : t("The costs under this plan are not available here. Ask the insurer for them."),
+    ),
   ];
 }

@@ -82,7 +82,12 @@ impl Client {
             until,
             units,
         };
-        let authorisation = there.send(calls::request_authorisation(&request)).await?.authorisation;
+        let mut call = calls::request_authorisation(&request);
+        if part.external {
+            let sealed = part.seal_codes(&request.id, &[code.to_owned()])?;
+            call = call.transient_json("code", &sealed);
+        }
+        let authorisation = there.send(call).await?.authorisation;
         Ok(RequestFile { code: code.to_owned(), asked: Asked { authorisation, service } })
     }
 

@@ -21,6 +21,8 @@ use crate::acting::Acting;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
+pub(super) const CLAIMS_MAY_EXIST: &str = "claims may already exist for the changed days. The next `carecord claim adjudicate` decides any affected claims again";
+
 /// A member's cover after a change.
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -226,7 +228,7 @@ impl Client {
             },
         };
         if result.review {
-            self.warn("claims may already exist for the changed days. The next `carecord claim adjudicate` decides any affected claims again");
+            self.warn(CLAIMS_MAY_EXIST);
         }
         self.note_in_plan_file(part, &result.enrolment, secret)?;
         Ok(result)
@@ -282,7 +284,7 @@ impl Change {
     }
 }
 
-fn commitment(secret: &MemberSecret) -> Commitment {
+pub(super) fn commitment(secret: &MemberSecret) -> Commitment {
     seal(Kind::Member, secret).expect("a secret is JSON").1
 }
 

@@ -7,6 +7,7 @@ use std::time::Duration;
 use carecord_health::claims::Claim;
 use carecord_health::error::STATE;
 use carecord_health::ids::Id;
+use carecord_sdk::fhir::modifiers::blinded_pricing;
 use carecord_sdk::health::Call;
 use carecord_sdk::health::calls::claims as calls;
 
@@ -123,7 +124,10 @@ impl Client {
             if round > 1 {
                 pause(round).await;
             }
-            self.open_if_permitted(there, part, claim).await?;
+            // Under an external plan, `Decide` only closes a claim whose record is gone.
+            if !part.external {
+                self.open_if_permitted(there, part, claim).await?;
+            }
             // The other accounts are read after the provisional decision, whichever clerk has made it.
             confirms = entry.provisional.or(confirms);
             let others = self.other_usage(there, &keys).await?;
@@ -153,7 +157,9 @@ impl Client {
         keys: &MemberKeys,
         others: &OtherUsage,
     ) -> Call<T> {
-        others.add_to(call.keys(keys).transient_json("services", &self.cached_services(claim)))
+        let modifiers = self.part(&claim.plan).map(|part| blinded_pricing(&part.tag_key));
+        let call = call.keys(keys).transient_json("modifiers", &modifiers.unwrap_or_default());
+        others.add_to(call.transient_json("services", &self.cached_services(claim)))
     }
 
     /// The claims to decide. A member whose review fails does not hide the others' claims.
@@ -162,10 +168,7 @@ impl Client {
         let claims = self.work_queue(ClaimQueue::Waiting, false, &mut batch).await?;
         for Failed { item, failure } in batch.failed {
             let Some(member) = Id::new(item) else { return Err(failure) };
-            self.warn(format!(
-                "the claims of member {member} are not checked against the changed cover: {}",
-                failure.cause()
-            ));
+            self.warn_of_review(member.as_str(), &failure);
         }
         Ok(claims)
     }
@@ -184,6 +187,7 @@ fn is_waiting(failure: &Failure) -> bool {
     failure.specific_code() == Some(Missing::PriorAuthorisation.code())
         || is_refused(failure, STATE, "/state")
         || is_refused(failure, STATE, "/hold")
+        || is_refused(failure, STATE, "/plan")
 }
 
 pub(crate) fn pended(id: &Id) -> Failure {
@@ -202,6 +206,9 @@ fn with_hold_hint(failure: Failure) -> Failure {
         false if is_refused(&failure, STATE, "/hold") => failure.hint(
             "remove the cause, deny the claim, or accept the plan's rules as they are with `carecord claim release`",
         ),
+        false if is_refused(&failure, STATE, "/plan") => {
+            failure.hint("that system states its decisions to `carecord insurer-api serve`")
+        }
         false => failure,
     }
 }

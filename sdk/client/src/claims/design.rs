@@ -10,11 +10,12 @@ mod tests;
 use std::collections::BTreeSet;
 
 use carecord_health::claims::code_forms::objection;
-use carecord_health::claims::terms::{Schedule, tag};
+use carecord_health::claims::terms::{SERVICES_MAX, Schedule, tag};
 use carecord_health::claims::trial::Trial;
 use carecord_health::ids::Id;
 use carecord_sdk::fhir::amount::Currency;
 use carecord_sdk::fhir::code_systems::{accepted_systems, canonical, systems_of};
+use carecord_sdk::fhir::modifiers::blinded_pricing;
 use carecord_sdk::spreadsheet::PriceRow;
 
 use super::api::{BenefitCategory, BenefitRules, CopayUnit, DatedPrice, PlanOptions};
@@ -39,6 +40,8 @@ pub struct PlanDesign {
     pub copay_per: Option<CopayUnit>,
     /// Whether a copay in `prices` is taken before the deductible.
     pub copay_first: bool,
+    /// Whether the insurer's own system decides its claims. It then has neither cost sharing nor prices.
+    pub external: bool,
     benefits: Option<BenefitsFile>,
 }
 
@@ -77,6 +80,7 @@ impl PlanDesign {
             holds_unpriced: false,
             copay_per: None,
             copay_first: false,
+            external: false,
             benefits,
         }
     }
@@ -90,19 +94,27 @@ impl PlanDesign {
         for code in listed.iter().chain(&excluded) {
             objection(code).map_or(Ok(()), |why| Err(refusal(format!("{code:?} {why}"))))?;
         }
+        let mut services = price_rows::services(&rows, key)?;
+        let conditional = self.prices.iter().filter(|it| !it.is_unconditional());
+        let mut prices = Vec::from_iter(conditional.map(|it| dated(it, None, key)));
+        if services.len() > SERVICES_MAX && !self.prices.is_empty() {
+            prices.extend(price_rows::take_prices(&mut services, &listed, key));
+        }
         let schedule = Schedule {
             salt: random_id()?,
-            services: price_rows::services(&rows, key)?,
+            services,
             excluded: Vec::from_iter(BTreeSet::from_iter(tags(key, &excluded))),
         };
         let has_rules = self.benefits.is_some() || !self.prices.is_empty() || self.holds_unpriced;
         let rules = has_rules.then(|| self.rules(key, listed, &excluded)).transpose()?;
-        let conditional = self.prices.iter().filter(|it| !it.is_unconditional());
-        let prices = Vec::from_iter(conditional.map(|it| dated(it, None, key)));
         let (terms, options, tried) =
             (self.spec.terms.clone(), self.options(), rules.clone().unwrap_or_default());
         let trial = Trial::new(terms, options.clone(), schedule.clone(), tried, prices.clone());
         let trial = trial.map_err(|it| refusal(it.reason))?;
+        let trial = trial.with_pricing_modifiers(blinded_pricing(key));
+        if self.external && (has_rules || !rows.is_empty() || !excluded.is_empty()) {
+            return Err(refusal("an external plan's own rules could never apply".to_owned()));
+        }
         Ok(BlindedPlan { options, schedule, rules, prices, trial })
     }
 

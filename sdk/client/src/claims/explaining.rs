@@ -9,7 +9,7 @@ use carecord_health::vocabulary::{Purpose, Role};
 use carecord_sdk::fhir::amount::Currency;
 use carecord_sdk::fhir::claim::ServiceLine;
 use carecord_sdk::health::calls::claims as calls;
-use carecord_sdk::health::claims::{OpenedBill, RecordDetails};
+use carecord_sdk::health::claims::{OpenedBill, RecordDetails, WholeClaim};
 use serde::Serialize;
 
 use super::api::{ClaimBreakdown, ClaimExplanation, MemberKeys};
@@ -73,34 +73,53 @@ impl Client {
 
     /// Opens a claim's record for payment, and checks its codes against the blinded ones on the ledger.
     pub async fn open(&self, located: &Located) -> Outcome<OpenedBill> {
-        let (there, claim) = (self.on(&located.channel).await?, located.claim());
-        self.open_bill(&there, self.part(&claim.plan)?, claim).await
+        Ok(self.open_whole(located).await?.bill)
     }
 
-    async fn open_bill(&self, there: &Acting, part: &Part, claim: &Claim) -> Outcome<OpenedBill> {
-        let is_same = |(record, bill): &&(Id, OpenedBill)| {
-            *record == claim.record && bill.lines.commitment() == claim.lines
+    /// The same with everything else that the hospital sent.
+    pub async fn open_whole(&self, located: &Located) -> Outcome<WholeClaim> {
+        let (there, claim) = (self.on(&located.channel).await?, located.claim());
+        self.whole(&there, self.part(&claim.plan)?, claim).await
+    }
+
+    /// The same, or `None` if the record is erased or hidden, or the clerk has no consent or no key.
+    pub async fn open_whole_if_permitted(&self, located: &Located) -> Outcome<Option<WholeClaim>> {
+        let (there, claim) = (self.on(&located.channel).await?, located.claim());
+        self.whole_if_permitted(&there, self.part(&claim.plan)?, claim).await
+    }
+
+    async fn whole(&self, there: &Acting, part: &Part, claim: &Claim) -> Outcome<WholeClaim> {
+        let is_same = |(record, whole): &&(Id, WholeClaim)| {
+            *record == claim.record && whole.bill.lines.commitment() == claim.lines
         };
-        if let Some((_, bill)) = self.shared().opened.iter().find(is_same) {
-            return Ok(bill.clone());
+        if let Some((_, whole)) = self.shared().opened.iter().find(is_same) {
+            return Ok(whole.clone());
         }
         let insurance = part.insurance();
-        let bill = Box::pin(there.ask(async |it| it.open_coded(&insurance, claim).await)).await?;
+        let whole = Box::pin(there.ask(async |it| it.open_whole(&insurance, claim).await)).await?;
         let mut shared = self.shared();
-        shared.opened.push_front((claim.record.clone(), bill.clone()));
+        shared.opened.push_front((claim.record.clone(), whole.clone()));
         shared.opened.truncate(OPENED_MAX);
-        Ok(bill)
+        Ok(whole)
     }
 
-    /// `None` if the record is erased or hidden, or the clerk has no consent or no key.
     pub(super) async fn open_if_permitted(
         &self,
         there: &Acting,
         part: &Part,
         claim: &Claim,
     ) -> Outcome<Option<OpenedBill>> {
+        Ok(self.whole_if_permitted(there, part, claim).await?.map(|whole| whole.bill))
+    }
+
+    pub(super) async fn whole_if_permitted(
+        &self,
+        there: &Acting,
+        part: &Part,
+        claim: &Claim,
+    ) -> Outcome<Option<WholeClaim>> {
         match may_open(there, claim, Purpose::Payment).await? {
-            true => unless_denied(self.open_bill(there, part, claim).await),
+            true => unless_denied(self.whole(there, part, claim).await),
             false => Ok(None),
         }
     }

@@ -40,7 +40,8 @@ impl Client {
             if let Some((submission, annex)) =
                 batch.check(&name, claim.annexed(&tariff).map_err(refused))
             {
-                batch.add(&name, self.file_annexed(patient, &submission, &annex, options).await);
+                let content = (&submission, &annex, Some(&claim.as_sent()));
+                batch.add(&name, self.file_whole(patient, content, options).await);
             }
         }
         Ok(batch)

@@ -5,11 +5,12 @@
 
 use carecord_health::claims::Claim;
 use carecord_health::claims::member_keys::{member_key, member_secret, number_tag};
+use carecord_health::claims::terms::tag;
 use carecord_health::claims::trial::Sample;
 use carecord_health::error::{ABSENT, STATE, TAKEN};
 use carecord_health::ids::{Commitment, Id};
 use carecord_sdk::Effect;
-use carecord_sdk::fhir::claim::{Action, Invoice, Payee, Submission};
+use carecord_sdk::fhir::claim::{Action, AsSent, Invoice, Payee, Submission};
 use carecord_sdk::health::Call;
 use carecord_sdk::health::calls::claims as calls;
 use carecord_sdk::health::claims::{Asked, ClaimRecord, Membership, RecordDetails};
@@ -39,6 +40,9 @@ pub struct FilingOptions {
     pub appeal: Option<Commitment>,
 }
 
+/// A claim, its further facts and its own text.
+type Content<'a> = (&'a Submission, &'a FilingAnnex, Option<&'a AsSent>);
+
 /// A filing that is ready to be sent.
 struct Draft<'a> {
     there: &'a Acting,
@@ -47,6 +51,8 @@ struct Draft<'a> {
     new: NewFiling,
     filing: Filing,
     annex: &'a FilingAnnex,
+    /// What tells this claim's own text from a corrected one.
+    original: Option<Id>,
     /// Absent for a void.
     record: Option<ClaimRecord>,
 }
@@ -71,12 +77,23 @@ impl Client {
         annex: &FilingAnnex,
         options: &FilingOptions,
     ) -> Outcome<Filed> {
+        self.file_whole(patient, (claim, annex, None), options).await
+    }
+
+    /// The same with the claim's own text, which the insurer gets too.
+    pub(crate) async fn file_whole(
+        &self,
+        patient: &Id,
+        content: Content<'_>,
+        options: &FilingOptions,
+    ) -> Outcome<Filed> {
+        let (claim, ..) = content;
         let (part, there) = self.at_hospital(&self.me.own_msp()?).await?;
         if let Some(payee) = &options.payee {
             Box::pin(there.enter(payee)).await?;
         }
         let keys = self.keys_under(&there, patient, &[part])?;
-        let draft = Box::new(Draft::new(&there, part, keys, claim, annex, options)?);
+        let draft = Box::new(Draft::new(&there, part, keys, content, options)?);
         let failure = match Box::pin(self.send_filing(&draft)).await {
             Ok(filed) => {
                 there.save_member_key(part, patient);
@@ -129,8 +146,7 @@ impl<'a> Draft<'a> {
         there: &'a Acting,
         part: &'a Part,
         keys: MemberKeys,
-        claim: &Submission,
-        annex: &'a FilingAnnex,
+        (claim, annex, as_sent): Content<'a>,
         options: &FilingOptions,
     ) -> Outcome<Self> {
         let (patient, FilingOptions { replaces, payee, authorised, appeal }) =
@@ -144,8 +160,9 @@ impl<'a> Draft<'a> {
             claim_type: claim.claim_type.clone(),
             services: claim.services.clone(),
         };
+        let original = as_sent.map(|as_sent| tag(&part.tag_key, &as_sent.content()));
         let record = (filing.action != FilingAction::Void).then(|| {
-            let version = (&filing, &replaces, &payee, annex);
+            let version = (&filing, &replaces, &payee, annex, &original);
             there.person.claim_record(
                 &part.insurance(),
                 (&claim.invoice(), &details),
@@ -154,6 +171,7 @@ impl<'a> Draft<'a> {
             )
         });
         let record = record.transpose().map_err(|error| from_sdk(&error))?;
+        let record = record.map(|record| as_sent.into_iter().fold(record, ClaimRecord::with_text));
         let named = Vec::from_iter(authorised.into_iter().map(|it| it.authorisation.id));
         let new = NewFiling {
             id: random_id()?,
@@ -166,7 +184,7 @@ impl<'a> Draft<'a> {
             authorisations: Some(named).filter(|it| !it.is_empty()),
             payee,
         };
-        Ok(Self { there, part, keys, new, filing, annex, record })
+        Ok(Self { there, part, keys, new, filing, annex, original, record })
     }
 
     fn with_inputs<T>(&self, call: Call<T>) -> Call<T> {
@@ -175,6 +193,7 @@ impl<'a> Draft<'a> {
             .transient_json("filing", &self.filing)
             .transient_json("annex", self.annex);
         let Some(record) = &self.record else { return call };
+        let call = self.original.iter().fold(call, |call, id| call.transient_json("original", id));
         call.transient("claim", record.lines.bytes.clone())
             .transient("schedule", self.part.schedule.clone())
     }

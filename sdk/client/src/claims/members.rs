@@ -4,13 +4,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use carecord_health::claims::Enrolment;
+use carecord_health::claims::terms::tag;
 use carecord_health::error::{ABSENT, OPENING};
 use carecord_health::ids::Id;
 use carecord_health::vocabulary::Role;
+use carecord_sdk::NO_SUCH_FUNCTION;
 use carecord_sdk::health::calls::claims as calls;
 use serde::Serialize;
 
-use super::api::{Benefits, MemberKey};
+use super::api::{Benefits, DeskBenefits, MemberKey};
 use super::keys::{MEMBERS_MAX, WithKeys};
 use super::{Client, Part};
 use crate::acting::Acting;
@@ -88,6 +90,33 @@ impl Client {
         match there.query(call.keys(&self.find_keys(there, patient).await?)).await {
             Err(failure) if failure.is(OPENING) => Ok(public),
             benefits => benefits,
+        }
+    }
+
+    /// What the member pays under one of [`Self::eligibility`], for one service or for each kind. `None` on a peer of 0.4.0.
+    pub async fn desk_benefits(
+        &self,
+        cover: &Enrolment,
+        day: i64,
+        service: Option<&str>,
+    ) -> Outcome<Option<DeskBenefits>> {
+        let Some((there, _)) = self.locate(calls::plan_details(&cover.plan)).await? else {
+            return Ok(None);
+        };
+        let keys = self.find_keys(&there, &cover.member).await?;
+        let mut call = calls::desk_benefits(&cover.plan, &cover.member, day).keys(&keys);
+        if let Ok(part) = self.part(&cover.plan) {
+            call = call.transient("schedule", part.schedule.clone());
+            if let Some(service) = service {
+                let tariff = self.for_plan(&cover.plan)?.plan()?.tariff()?;
+                let codes = tariff.service_codes(service);
+                let tags = Vec::from_iter(codes.iter().map(|code| tag(&part.tag_key, code)));
+                call = call.transient_json("service", &tags);
+            }
+        }
+        match there.query(call).await {
+            Err(failure) if failure.code() == NO_SUCH_FUNCTION => Ok(None),
+            benefits => benefits.map(Some),
         }
     }
 

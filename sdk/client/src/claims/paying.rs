@@ -13,6 +13,7 @@ use super::api::{
 };
 use super::deciding::affects_hospital;
 use super::listing::queue;
+use super::payment_runs::{Series, own_reference};
 use super::{Batch, Client, Located, Part, adoption, is_refused, random_id};
 use crate::acting::Acting;
 use crate::error::{Exit, Failure, Outcome};
@@ -34,9 +35,11 @@ struct Due {
 }
 
 /// One payment run.
-struct Run<'a> {
+pub(super) struct Run<'a, 'n> {
     client: &'a Client,
     options: &'a PaymentOptions,
+    /// Gives the remittances their ids, if the run has a name.
+    series: Option<&'a mut Series<'n>>,
     dry_run: bool,
     batch: Batch<RemittanceAdvice>,
     /// The claims and payees that this run has taken up.
@@ -47,7 +50,7 @@ struct Run<'a> {
 impl Client {
     /// Settles all decided claims of the client's plans.
     pub async fn pay_all(&self, options: &PaymentOptions) -> Outcome<Batch<RemittanceDetails>> {
-        Box::pin(Run::new(self, options, false).settle_queue()).await.map(details)
+        Run::new(self, options, false).pay_queue().await
     }
 
     /// Settles these claims. Their payees' overpaid claims are recovered first, even if they are not listed.
@@ -74,16 +77,29 @@ impl Client {
     }
 }
 
-impl<'a> Run<'a> {
+impl<'a, 'n> Run<'a, 'n> {
     fn new(client: &'a Client, options: &'a PaymentOptions, dry_run: bool) -> Self {
         Self {
             client,
             options,
+            series: None,
             dry_run,
             batch: Batch::default(),
             seen: BTreeSet::new(),
             unreachable: BTreeMap::new(),
         }
+    }
+
+    pub(super) fn numbered(
+        client: &'a Client,
+        options: &'a PaymentOptions,
+        series: &'a mut Series<'n>,
+    ) -> Self {
+        Self { series: Some(series), ..Self::new(client, options, false) }
+    }
+
+    pub(super) async fn pay_queue(self) -> Outcome<Batch<RemittanceDetails>> {
+        Box::pin(self.settle_queue()).await.map(details)
     }
 
     async fn settle_queue(mut self) -> Outcome<Batch<RemittanceAdvice>> {
@@ -114,6 +130,9 @@ impl<'a> Run<'a> {
     async fn settle_group(&mut self, claims: &[&Located], key: &str) -> Outcome<()> {
         let there = self.client.on(&claims[0].channel).await?;
         let (mut due, mut id) = (self.due(&there, claims).await?, remittance_id(key, claims));
+        if self.series.is_some() {
+            return Box::pin(self.settle_numbered(&there, due)).await;
+        }
         loop {
             let advice = match self.existing(&there, &id).await? {
                 Some(advice) => advice,
@@ -128,8 +147,25 @@ impl<'a> Run<'a> {
         }
     }
 
+    async fn settle_numbered(&mut self, there: &Acting, mut due: Vec<Due>) -> Outcome<()> {
+        while let Some((first, series)) = due.first().zip(self.series.as_deref()) {
+            let part = self.client.part(&first.claim.plan)?;
+            let id = series.next_id(part);
+            let before = due.len();
+            let paid = self.pay_next(there, &id, &mut due).await;
+            let Some((advice, series)) = paid.zip(self.series.as_deref_mut()) else { continue };
+            series.advance(part);
+            // If nothing is less due, another attempt has taken this number.
+            match due.len() < before {
+                true => self.batch.done.push(advice),
+                false => series.earlier.push(advice.details),
+            }
+        }
+        Ok(())
+    }
+
     async fn existing(&self, there: &Acting, id: &Id) -> Outcome<Option<RemittanceAdvice>> {
-        if self.options.idempotency_key.is_none() {
+        if self.options.idempotency_key.is_none() && self.series.is_none() {
             return Ok(None);
         }
         match there.query(calls::remittance_advice(id)).await {
@@ -238,12 +274,17 @@ impl<'a> Run<'a> {
         // In a run over both kinds of plans, the reference is for those that pay by bank.
         let is_for_others =
             on_ledger && client.parts().any(|it| !it.plan.terms.currency.is_on_ledger());
+        let awaits_transfer = self.series.as_ref().is_some_and(|series| series.awaits_transfer);
+        let reference = match awaits_transfer {
+            true => (!on_ledger).then(|| own_reference(id)),
+            false => self.options.reference.clone().filter(|_| !is_for_others),
+        };
         let payment = ClaimPayment {
             id: id.clone(),
             plan: claim.plan.clone(),
             payee: payee.clone(),
             claims: items.iter().map(|it| it.claim.id.clone()).collect(),
-            reference: self.options.reference.clone().filter(|_| !is_for_others),
+            reference,
             offset_plans: client.parts().filter(is_offset).map(|it| it.plan.id.clone()).collect(),
         };
         let patients = BTreeSet::from_iter(items.iter().map(|it| &it.claim.patient));
@@ -259,7 +300,8 @@ impl<'a> Run<'a> {
         if on_ledger {
             Box::pin(there.cover(advice.details.remittance.total.0)).await?;
         }
-        let call = calls::pay(&payment).transient_json("keys", &keys);
+        let record = if awaits_transfer { calls::record_payment } else { calls::pay };
+        let call = record(&payment).transient_json("keys", &keys);
         advice.details =
             there.send(client.between_parties(claim, call)).await.map_err(with_hint)?;
         Ok(advice)

@@ -46,6 +46,9 @@ pub(super) struct Part {
     /// Absent if the plan is on the main channel.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) circle: Option<String>,
+    /// Whether the insurer's own system decides its claims.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) external: bool,
 }
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -81,6 +84,17 @@ impl PlanFile {
     /// The currency in which claims are billed.
     pub fn currency(&self) -> Currency {
         self.first.currency()
+    }
+
+    /// The code of the currency in which the plan pays: a token of the ledger, or else the billed currency.
+    pub fn paid_in(&self) -> String {
+        let own = self.first.plan.terms.currency;
+        if own.is_on_ledger() { own.as_str().to_owned() } else { self.currency().code }
+    }
+
+    /// Whether the insurer's own system decides the plan's claims.
+    pub fn is_external(&self) -> bool {
+        self.first.external
     }
 
     /// What the FHIR reader needs to know of the plan.

@@ -60,6 +60,7 @@ impl Client {
         getrandom::fill(&mut tag_key).map_err(|error| Failure::new(Code::Argument, error))?;
         let BlindedPlan { options, schedule, rules, prices, .. } = design.blind(&tag_key)?;
         let (schedule, commitment) = seal(Kind::Schedule, &schedule).expect("a schedule is JSON");
+        let prices = super::prices::batches(prices);
         let mut parts = Vec::new();
         for (there, network) in Box::pin(self.networks(spec, found)).await? {
             let new = NewPlan {
@@ -68,12 +69,15 @@ impl Client {
                 schedule: commitment.clone(),
                 network,
             };
-            let mut call = calls::register_plan(&new, Some(&options));
+            let mut call = match design.external {
+                true => calls::register_external_plan(&new, &options),
+                false => calls::register_plan(&new, Some(&options)),
+            };
             if let Some(rules) = &rules {
                 call = call.transient("schedule", schedule.clone()).transient_json("rules", rules);
-                call = self.among_plan(&new.network, call.transient_json("prices", &prices))?;
+                call = self.among_plan(&new.network, call.transient_json("prices", &prices[0]))?;
             }
-            parts.push(Part {
+            let part = Part {
                 plan: there.send(call).await?,
                 schedule: String::from_utf8_lossy(&schedule).into_owned(),
                 tag_key,
@@ -81,7 +85,10 @@ impl Client {
                 decimals: Some(billed.decimals),
                 members: BTreeMap::new(),
                 circle: there.is_in_circle().then(|| there.channel.clone()),
-            });
+                external: design.external,
+            };
+            self.add_prices(&part, &prices[1..]).await?;
+            parts.push(part);
         }
         PlanFile::create(parts, out)
     }

@@ -1,12 +1,14 @@
 //! New prices within a plan.
 
+use carecord_health::claims::PRICES_PER_VALUE;
 use carecord_health::claims::terms::{Service, tag};
 use carecord_sdk::fhir::claim::Tariff;
 use carecord_sdk::health::calls::claims as calls;
 use carecord_sdk::spreadsheet::PriceRow;
 
-use super::Client;
+use super::api::DatedPrice;
 use super::design::dated;
+use super::{Client, Part};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
@@ -25,15 +27,38 @@ impl Client {
             self.warn("the column `coinsurance` is not applied, because new prices do not change benefits");
         }
         let prices = Vec::from_iter(rows.iter().map(|it| dated(it, from, &tariff.tag_key)));
+        let batches = batches(prices);
         for part in self.plan()?.parts() {
+            self.add_prices(part, &batches).await?;
+        }
+        Ok(())
+    }
+
+    pub(super) async fn add_prices(&self, part: &Part, batches: &[Vec<DatedPrice>]) -> Outcome<()> {
+        for prices in batches {
             let call = calls::set_prices(&part.plan.id)
                 .transient("schedule", part.schedule.clone())
-                .transient_json("prices", &prices);
+                .transient_json("prices", prices);
             let call = self.among_plan(&part.plan.network, call)?;
             self.on(self.channel_of(part)).await?.send(call).await?;
         }
         Ok(())
     }
+}
+
+/// The prices of each transaction, of which there is at least one. All prices of a code change together.
+pub(super) fn batches(mut prices: Vec<DatedPrice>) -> Vec<Vec<DatedPrice>> {
+    prices.sort_by(|one, other| one.tag.cmp(&other.tag));
+    let mut all = Vec::new();
+    let mut batch = Vec::new();
+    for of_code in prices.chunk_by(|one, next| one.tag == next.tag) {
+        if batch.len() + of_code.len() > PRICES_PER_VALUE {
+            all.push(std::mem::take(&mut batch));
+        }
+        batch.extend_from_slice(of_code);
+    }
+    all.push(batch);
+    all
 }
 
 /// The cause and the hint. A row may repeat the terms that the plan has for its code.

@@ -1,5 +1,7 @@
 //! Payments that were made, and what payees owe.
 
+use std::sync::Arc;
+
 use carecord_health::error::{ABSENT, TAKEN};
 use carecord_health::ids::Id;
 use carecord_proto::hash::sha256;
@@ -11,6 +13,7 @@ use super::api::{
     Overpayment, OverpaymentRefund, RemittanceAdvice, RemittanceDetails, RemittedServices,
 };
 use super::{Client, is_refused, random_id};
+use crate::acting::Acting;
 use crate::error::{Exit, Failure, Outcome};
 
 impl Client {
@@ -35,12 +38,19 @@ impl Client {
         self.read_remittance(id, calls::remitted_services(id)).await
     }
 
-    async fn read_remittance<T: Clone>(&self, id: &Id, call: Call<T>) -> Outcome<T> {
-        let (there, public) =
-            self.locate(calls::remittance_advice(id)).await?.ok_or_else(|| {
-                Failure::foreign(ABSENT.id, Exit::NotFound, format!("you have no remittance {id}"))
-                    .hint("`carecord claim remittance` lists yours")
-            })?;
+    /// Its channel, and its advice without the claims' amounts.
+    pub(super) async fn locate_remittance(
+        &self,
+        id: &Id,
+    ) -> Outcome<(Arc<Acting>, RemittanceAdvice)> {
+        self.locate(calls::remittance_advice(id)).await?.ok_or_else(|| {
+            Failure::foreign(ABSENT.id, Exit::NotFound, format!("you have no remittance {id}"))
+                .hint("`carecord claim remittance` lists yours")
+        })
+    }
+
+    pub(super) async fn read_remittance<T: Clone>(&self, id: &Id, call: Call<T>) -> Outcome<T> {
+        let (there, public) = self.locate_remittance(id).await?;
         let mut keys = Vec::new();
         for patient in &public.details.patients {
             keys.push(match self.part(&public.details.plan) {
@@ -73,6 +83,16 @@ impl Client {
         let decimals = options.decimals.and_then(|it| u8::try_from(it).ok());
         currency.decimals = decimals.unwrap_or(currency.decimals);
         Ok(Some(currency))
+    }
+
+    /// The code of the currency in which a remittance is paid. Its own field says EUR for every bank currency but USD.
+    pub async fn paid_in(&self, details: &RemittanceDetails) -> Outcome<String> {
+        let stated = details.remittance.currency;
+        let billed = match stated.is_on_ledger() {
+            true => None,
+            false => self.currency_of(&details.plan).await?,
+        };
+        Ok(billed.map_or_else(|| stated.as_str().to_owned(), |currency| currency.code))
     }
 
     /// Records that a payee has returned money under the first plan. A reference is accepted once for each payee.

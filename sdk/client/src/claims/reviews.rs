@@ -8,9 +8,9 @@ use carecord_sdk::health::calls::claims as calls;
 use super::api::{ClaimQuery, ClaimQueue, CoverReview};
 use super::keys::WithKeys;
 use super::listing::{in_order, queue};
-use super::{Batch, Client, Located};
+use super::{Batch, Client, Failed, Located};
 use crate::acting::Acting;
-use crate::error::Outcome;
+use crate::error::{Failure, Outcome};
 
 /// A review can make one due for a linked account or a relative. That one changes no further account.
 const PASSES: usize = 2;
@@ -55,6 +55,25 @@ impl Client {
             );
         }
         Ok(in_order(claims))
+    }
+
+    /// Does the reviews that are due. A member whose review fails is named in a warning, and stays due.
+    pub(super) async fn review_due(&self, query: &ClaimQuery) -> Outcome<()> {
+        let mut batch = Batch::<()>::default();
+        for there in self.channels().await? {
+            self.review_all(&there, query, false, &mut batch).await?;
+        }
+        for Failed { item, failure } in batch.failed {
+            self.warn_of_review(&item, &failure);
+        }
+        Ok(())
+    }
+
+    pub(super) fn warn_of_review(&self, member: &str, failure: &Failure) {
+        self.warn(format!(
+            "the claims of member {member} are not checked against the changed cover: {}",
+            failure.cause()
+        ));
     }
 
     async fn review_all<T>(

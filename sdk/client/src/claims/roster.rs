@@ -5,11 +5,13 @@ use std::collections::BTreeSet;
 use carecord_health::ids::Id;
 use serde::Serialize;
 
+use super::api::CoverPeriod;
 use super::{Client, Member};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
 /// One row of the list.
+#[derive(Clone)]
 pub(crate) struct Listed {
     pub patient: Id,
     pub member_number: Option<String>,
@@ -41,65 +43,79 @@ pub(crate) struct RosterChange {
 }
 
 impl Listed {
-    /// `stored` has this patient's periods. Cover never starts later than before, because lists often show only this year.
-    pub(crate) fn change(&self, stored: &[Member]) -> Outcome<RosterChange> {
-        let overlaps =
-            |it: &&Member| it.enrolment.from <= self.until && self.from <= it.enrolment.until;
-        let (step, from) = match Vec::from_iter(stored.iter().filter(overlaps))[..] {
-            [] => (Step::Joins, self.from),
-            [Member { enrolment: old, member_number }] => {
-                let step = if self.until < old.until {
-                    Step::Shortened
-                } else if self.until > old.until || self.from < old.from {
-                    Step::Extended
-                } else if self.member_number.is_some() && self.member_number != *member_number {
-                    Step::Renumbered
-                } else {
-                    Step::Unchanged
-                };
-                (step, self.from.min(old.from))
-            }
-            _ => {
-                return Err(Failure::new(
-                    Code::Argument,
-                    "the row overlaps several periods of cover",
-                )
-                .hint("`carecord claim members` shows them. Give each its own row"));
-            }
+    fn overlaps(&self, period: &CoverPeriod) -> bool {
+        period.from <= self.until && self.from <= period.until
+    }
+
+    /// Lists often show only this year, so the first row within a stored period keeps that period's start.
+    fn period(&self, rows: &[Self], stored: &[CoverPeriod]) -> CoverPeriod {
+        let is_first = |old: &&CoverPeriod| {
+            self.overlaps(old) && !rows.iter().any(|row| row.from < self.from && row.overlaps(old))
+        };
+        let from = stored.iter().filter(is_first).map(|old| old.from).fold(self.from, i64::min);
+        CoverPeriod { from, until: self.until }
+    }
+
+    /// `rows` are all of this patient's, and `members` has their stored periods.
+    pub(crate) fn change(&self, rows: &[Self], members: &[Member]) -> RosterChange {
+        let period = |member: &Member| CoverPeriod {
+            from: member.enrolment.from,
+            until: member.enrolment.until,
+        };
+        let mut stored = Vec::from_iter(members.iter().map(period));
+        stored.retain(|old| self.overlaps(old));
+        let new = self.period(rows, &stored);
+        let step = if stored.is_empty() {
+            Step::Joins
+        } else if stored.iter().any(|old| old.from < new.from || new.until < old.until) {
+            Step::Shortened
+        } else if stored != [new] {
+            Step::Extended
+        } else if self.member_number.is_some() && self.member_number.as_deref() != number(members) {
+            Step::Renumbered
+        } else {
+            Step::Unchanged
         };
         let (patient, member_number) = (self.patient.clone(), self.member_number.clone());
-        Ok(RosterChange { step, patient, member_number, from, until: self.until })
+        RosterChange { step, patient, member_number, from: new.from, until: new.until }
     }
 }
 
+fn number(members: &[Member]) -> Option<&str> {
+    members.first().and_then(|member| member.member_number.as_deref())
+}
+
+/// The periods after an import. Those that no row touches stay.
+fn merged(rows: &[Listed], stored: &[CoverPeriod]) -> Vec<CoverPeriod> {
+    let untouched = stored.iter().filter(|old| !rows.iter().any(|row| row.overlaps(old)));
+    let listed = rows.iter().map(|row| row.period(rows, stored));
+    let mut all = Vec::from_iter(untouched.copied().chain(listed));
+    all.sort_by_key(|period| period.from);
+    all.dedup();
+    all
+}
+
 impl Client {
-    /// Carries out a row's change. Repeating it finishes it.
-    pub(crate) async fn apply_listed(
-        &self,
-        row: &Listed,
-        change: &RosterChange,
-        stored: &[Member],
-    ) -> Outcome<()> {
-        let RosterChange { step, ref patient, from, until, .. } = *change;
-        let (number, old) = (
-            row.member_number.as_deref(),
-            stored.first().and_then(|it| it.member_number.as_deref()),
-        );
+    /// Carries out all rows of one patient, so that none undoes another. Repeating it finishes it.
+    pub(crate) async fn apply_listed(&self, rows: &[Listed], stored: &[Member]) -> Outcome<()> {
+        let Some(latest) = rows.iter().max_by_key(|row| row.from) else { return Ok(()) };
+        let patient = &latest.patient;
+        let given = latest.member_number.as_deref();
         // The old number may have linked this patient to somebody else.
-        let is_renumbered = number.is_some() && number != old;
-        if is_renumbered && old.is_some() {
+        let is_renumbered = given.is_some() && given != number(stored);
+        if is_renumbered && number(stored).is_some() {
             self.unlink(patient).await?;
         }
-        if step == Step::Shortened {
-            self.end_cover(patient, until).await?;
+        let changes = Vec::from_iter(rows.iter().map(|row| row.change(rows, stored)));
+        if changes.iter().any(|change| matches!(change.step, Step::Extended | Step::Shortened)) {
+            self.change_periods(patient, |stored| merged(rows, stored)).await?;
         }
-        if matches!(step, Step::Extended | Step::Shortened) {
-            self.widen(patient, from, until).await?;
+        for RosterChange { step, from, until, .. } in changes {
+            if step == Step::Joins || (is_renumbered && until == latest.until) {
+                self.enrol(patient, from, until, given).await?;
+            }
         }
-        if step == Step::Joins || is_renumbered {
-            self.enrol(patient, from, until, number).await?;
-        }
-        match &row.subscriber {
+        match &latest.subscriber {
             Some(subscriber) => self.set_subscriber(patient, subscriber).await,
             None => Ok(()),
         }
@@ -130,5 +146,35 @@ impl Client {
             .await?
             .iter()
             .any(|it| listed.contains(&it.keys.patient)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn after(stored: &[(i64, i64)], rows: &[(i64, i64)]) -> Vec<(i64, i64)> {
+        let patient = Id::new("a".repeat(32)).unwrap();
+        let row = |&(from, until)| Listed {
+            patient: patient.clone(),
+            member_number: None,
+            subscriber: None,
+            from,
+            until,
+        };
+        let stored =
+            Vec::from_iter(stored.iter().map(|&(from, until)| CoverPeriod { from, until }));
+        merged(&Vec::from_iter(rows.iter().map(row)), &stored)
+            .iter()
+            .map(|period| (period.from, period.until))
+            .collect()
+    }
+
+    #[test]
+    fn all_rows_of_a_member_count_together() {
+        assert_eq!(after(&[(1, 90)], &[(1, 20), (40, 90)]), [(1, 20), (40, 90)]);
+        assert_eq!(after(&[(1, 90)], &[(40, 90), (10, 20), (10, 20)]), [(1, 20), (40, 90)]);
+        assert_eq!(after(&[(1, 20), (40, 90)], &[(10, 95)]), [(1, 95)]);
+        assert_eq!(after(&[(1, 20), (40, 90)], &[(5, 15)]), [(1, 15), (40, 90)]);
     }
 }

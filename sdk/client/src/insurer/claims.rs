@@ -1,10 +1,14 @@
 //! Claims: listed, opened, decided.
 
+use std::collections::BTreeMap;
 use std::time::Instant;
 
 use carecord_health::claims::outcome::Line;
 use carecord_health::error::ABSENT;
+use carecord_sdk::fhir::claim::ServiceLine;
+use carecord_sdk::health::claims::WholeClaim;
 use serde::Serialize;
+use serde_json::Value;
 
 use super::{Batch, Claim, ClaimExplanation, ClaimFilter, Decision, Error, Id, Insurer};
 use crate::claims::api::ClaimQueue;
@@ -35,6 +39,32 @@ pub struct BillLine {
     pub charge: u64,
     /// How often it was given.
     pub units: u32,
+}
+
+/// All that a hospital has sent with a claim.
+#[derive(Clone, Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct WholeBill {
+    /// The codes and charges, which are checked against the ledger.
+    #[serde(flatten)]
+    pub bill: Bill,
+    /// The services with their dates, modifiers and diagnoses.
+    pub services: Vec<ServiceLine>,
+    /// Absent if the hospital's client is older than 0.5.0.
+    pub as_sent: Option<SentClaim>,
+}
+
+/// A claim in the hospital's own form.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct SentClaim {
+    /// `fhir` for a Claim resource, or `bill` for a bill of the JavaScript SDK.
+    pub format: String,
+    /// The claim.
+    pub claim: Value,
+    /// The providers, places and coverages that it refers to, by reference.
+    pub referenced: BTreeMap<String, Value>,
 }
 
 impl Claims<'_> {
@@ -75,17 +105,31 @@ impl Claims<'_> {
 
     /// Opens the sealed claim, which stands in its patient's trail.
     pub async fn open(&self, claim: &Claim) -> Result<Bill, Error> {
-        let bill = self.with_current(claim, async |client, it| client.open(it).await).await?;
+        Ok(self.open_whole(claim).await?.bill)
+    }
+
+    /// The same with each service's dates, modifiers and diagnoses, and with the claim as the hospital sent it.
+    pub async fn open_whole(&self, claim: &Claim) -> Result<WholeBill, Error> {
+        let WholeClaim { bill, details, as_sent, .. } =
+            self.with_current(claim, async |client, it| client.open_whole(it).await).await?;
         let (written, line) = (bill.lines.lines, |(it, code): (&Line, _)| BillLine {
             code,
             charge: it.charge,
             units: it.units,
         });
-        Ok(Bill {
-            from: written.from,
-            until: written.until,
-            lines: written.lines.iter().zip(bill.codes).map(line).collect(),
-        })
+        let lines = written.lines.iter().zip(bill.codes).map(line).collect();
+        let bill = Bill { from: written.from, until: written.until, lines };
+        let parse = |text: &str| serde_json::from_str(text).unwrap_or_default();
+        let as_sent = as_sent.map(|sent| SentClaim {
+            claim: parse(&sent.text),
+            referenced: sent
+                .referenced
+                .into_iter()
+                .map(|(name, text)| (name, parse(&text)))
+                .collect(),
+            format: sent.format,
+        });
+        Ok(WholeBill { bill, services: details.services, as_sent })
     }
 
     /// Who pays what, as it is decided or would be now; no decision is sent.

@@ -9,6 +9,7 @@ use carecord_health::NAME;
 use carecord_proto::common::BlockchainInfo;
 use carecord_sdk::Network;
 use carecord_sdk::events::{BlockEvents, From};
+use data_encoding::BASE64URL_NOPAD;
 use futures::stream::{self, BoxStream, SelectAll, StreamExt};
 use prost::Message;
 use serde::{Deserialize, Serialize};
@@ -48,10 +49,12 @@ pub struct Events {
     names: Vec<String>,
     checkpoint: Option<PathBuf>,
     /// By channel; a checkpoint's content.
-    places: BTreeMap<String, Place>,
+    places: Places,
     is_saved: bool,
     streams: SelectAll<BoxStream<'static, Outcome<(Event, Place)>>>,
 }
+
+type Places = BTreeMap<String, Place>;
 
 /// The last event that the reader has had.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -87,24 +90,50 @@ struct Feed {
 impl Insurer {
     /// The events of these names, or all. Without a checkpoint they begin now; with one where it says, and at first with the chain.
     pub async fn events(&self, names: &[&str], checkpoint: Option<&Path>) -> Result<Events, Error> {
-        let (mut places, mut streams) = (read(checkpoint)?, SelectAll::new());
-        for there in self.patiently(async || self.me.everywhere().await).await? {
-            let place = match checkpoint {
-                Some(_) => places.get(&there.channel).cloned().unwrap_or_default(),
+        let channels = self.retrying(async || self.me.everywhere().await).await?;
+        let places = checkpoint.map(read).transpose()?;
+        let events = self.follow(Vec::from_iter(&channels), names, places).await?;
+        Ok(Events { checkpoint: checkpoint.map(Path::to_owned), ..events })
+    }
+
+    /// The events of the plans' channels that follow an [`Events::cursor`]. After an empty one they begin now.
+    #[doc(hidden)]
+    pub async fn events_after(&self, names: &[&str], cursor: &str) -> Outcome<Events> {
+        let read = || serde_json::from_slice(&BASE64URL_NOPAD.decode(cursor.as_bytes()).ok()?).ok();
+        let places = read();
+        if places.is_none() && !cursor.is_empty() {
+            return Err(Failure::new(Code::Argument, "this is not a cursor of events")
+                .hint("start again without one, and list what waits"));
+        }
+        let channels = self.retrying(|| self.client.channels()).await?;
+        self.follow(channels.iter().map(AsRef::as_ref).collect(), names, places).await
+    }
+
+    /// Without `known`, the events begin now. A channel that it lacks is read from its start.
+    async fn follow(
+        &self,
+        channels: Vec<&Acting>,
+        names: &[&str],
+        known: Option<Places>,
+    ) -> Outcome<Events> {
+        let mut places = known.clone().unwrap_or_default();
+        let mut streams = SelectAll::new();
+        for there in channels {
+            let place = match &known {
+                Some(known) => known.get(&there.channel).cloned().unwrap_or_default(),
                 None => {
-                    let block = self.patiently(async || height(&there).await).await?;
+                    let block = self.retrying(async || height(there).await).await?;
                     Place { block, ..Place::default() }
                 }
             };
             places.insert(there.channel.clone(), place.clone());
-            let feed = Feed { peers: peers(&there)?, place, open: None, ready: VecDeque::new() };
+            let feed = Feed { peers: peers(there)?, place, open: None, ready: VecDeque::new() };
             streams.push(
                 stream::unfold(feed, |mut feed| async { Some((feed.next().await, feed)) }).boxed(),
             );
         }
-        let (names, checkpoint) =
-            (names.iter().map(ToString::to_string).collect(), checkpoint.map(Path::to_owned));
-        Ok(Events { names, checkpoint, places, is_saved: false, streams })
+        let names = names.iter().map(ToString::to_string).collect();
+        Ok(Events { names, checkpoint: None, places, is_saved: false, streams })
     }
 }
 
@@ -120,6 +149,12 @@ impl Events {
                 return Ok(event);
             }
         }
+    }
+
+    /// Where the events go on after the last one.
+    #[doc(hidden)]
+    pub fn cursor(&self) -> String {
+        BASE64URL_NOPAD.encode(&serde_json::to_vec(&self.places).expect("numbers have a JSON form"))
     }
 
     /// Notes that the last event is dealt with, as before a program ends.
@@ -223,8 +258,10 @@ fn height_in(info: &[u8]) -> Outcome<u64> {
     Ok(BlockchainInfo::decode(info).map_err(|error| Failure::new(Code::Deliver, error))?.height)
 }
 
-fn read(checkpoint: Option<&Path>) -> Outcome<BTreeMap<String, Place>> {
-    let Some(file) = checkpoint.filter(|file| file.exists()) else { return Ok(BTreeMap::new()) };
+fn read(file: &Path) -> Outcome<Places> {
+    if !file.exists() {
+        return Ok(Places::new());
+    }
     serde_json::from_str(&read_text(file)?).map_err(|_| {
         Failure::new(Code::Argument, "this file is not a checkpoint")
             .at(file.display())

@@ -78,6 +78,11 @@ impl Payments<'_> {
         self.0.patiently(|| self.0.client.remittance_advice(remittance)).await
     }
 
+    /// The code of the currency in which a plan pays. A remittance's own field says EUR for every bank currency but USD.
+    pub fn currency(&self, plan: &Id) -> Result<String, Error> {
+        Ok(self.0.client.for_plan(plan)?.plan()?.paid_in())
+    }
+
     /// What payees still owe after the remittances so far.
     pub async fn overpayments(&self) -> Result<Vec<Overpayment>, Error> {
         self.0.patiently(|| self.0.client.overpayments()).await

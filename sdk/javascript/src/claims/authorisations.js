@@ -6,7 +6,7 @@ import { jsonIn, object } from "../formats/json.js";
 import { all } from "../health/contracts.js";
 import { canonicalCode, codesToAuthorise } from "./codes.js";
 import { optionalDay } from "./days.js";
-import { authorisationSalt, privately } from "./keys.js";
+import { authorisationSalt, privately, sealCodes } from "./keys.js";
 import { commitment, tagOf } from "./opening.js";
 import { atPlan, planKey, planKeys } from "./plan.js";
 
@@ -50,7 +50,10 @@ export async function askAuthorisation(me, paper, patient, code, limits = {}) {
     service: await commitment("authorisation", service),
     ...inDays(limits),
   };
-  const { authorisation } = await atPlan(me, paper).contracts.claims.requestAuthorisation(request);
+  const options = paper.external
+    ? privately({ code: JSON.stringify(await sealCodes(paper.tagKey, id, [scheduled])) })
+    : undefined;
+  const { authorisation } = await atPlan(me, paper).contracts.claims.requestAuthorisation(request, options);
   return { code: scheduled, asked: { authorisation, service } };
 }
 

@@ -6,7 +6,9 @@ import { attempt, pause } from "../wire/patience.js";
 import { otherUsage, sendTotals, shareTotals } from "./accounts.js";
 import { adopt, adopting } from "./adoption.js";
 import { byReceipt, emptyBatch, failure, isAbout } from "./batch.js";
+import { tagOf } from "./opening.js";
 import { listClaims } from "./queries.js";
+import { PRICING_MODIFIERS } from "./tables.js";
 
 /** @import { Claim, ClaimExplanation, ClaimQuery, CoverReview } from "../health/model.js" */
 /** @import { Batch, Failed } from "./batch.js" */
@@ -32,10 +34,18 @@ export const explain = (clerk, claim) =>
     clerk.at(claim.plan).contracts.claims.explanation(claim.id, await clerk.options(claim)),
   );
 
+/** The contract holds a line that has one of these modifiers, and no price for it. @param {Clerk} clerk @param {Claim} claim */
+const pricing = async (clerk, { plan }) => ({
+  modifiers: await Promise.all(PRICING_MODIFIERS.map((code) => tagOf(clerk.plan(plan).tagKey, code))),
+});
+
 /** The decision, or what it would be now. @param {Clerk} clerk @param {Claim} claim */
 export const preview = (clerk, claim) =>
   adopting(clerk, claim, async () => {
-    const options = await clerk.options(claim, await otherUsage(clerk, claim));
+    const options = await clerk.options(claim, {
+      ...(await otherUsage(clerk, claim)),
+      ...(await pricing(clerk, claim)),
+    });
     return clerk.at(claim.plan).contracts.claims.preview(claim.id, options);
   });
 
@@ -44,7 +54,7 @@ export async function decide(clerk, given) {
   const { claim, waiting, state } = await entryOf(clerk, given);
   if (waiting || state === "pended") {
     // Opening the record checks that its codes are the ones that the contract prices.
-    await clerk.openIfAllowed(claim);
+    if (!clerk.plan(claim.plan).external) await clerk.openIfAllowed(claim);
     await adopting(clerk, claim, () => untilConfirmed(clerk, claim)).catch(async (error) => {
       // Another clerk may have been first.
       if (!isAbout(error, "/claimId") || (await entryOf(clerk, claim)).claim.status !== "adjudicated") throw error;
@@ -59,7 +69,7 @@ async function untilConfirmed(clerk, claim) {
   let token;
   for (let round = 0; round < ROUNDS_MAX; round++) {
     const others = await otherUsage(clerk, claim);
-    const options = await clerk.options(claim, others);
+    const options = await clerk.options(claim, { ...others, ...(await pricing(clerk, claim)) });
     token = (await clerk.at(claim.plan).contracts.claims.decide(claim.id, token, options)).provisional ?? undefined;
     if (!token) return (others.elsewhere ?? others.relatives) && shareTotals(clerk, claim);
     await pause(Math.random() * round * JITTER_MS);
@@ -146,7 +156,8 @@ export async function decideAll(clerk, plans = [...clerk.plans.keys()], decideOn
     } catch (error) {
       const failed = failure(claim.id, error);
       if (failed.error.transient && UNREACHABLE.test(failed.error.code)) unreachable.set(claim.provider, failed.error);
-      batch[isAbout(error, "/authorisation") || isAbout(error, "/hold") ? "held" : "failed"].push(failed);
+      const waits = ["/authorisation", "/hold", "/plan"].some((pointer) => isAbout(error, pointer));
+      batch[waits ? "held" : "failed"].push(failed);
     }
   }
   return batch;

@@ -21,6 +21,7 @@ import {
 } from "./deciding.js";
 import { commitment } from "./opening.js";
 import { payAll, previewPayment, recordPayment } from "./paying.js";
+import { inOwnCurrency } from "./plan.js";
 import { sendRemittance } from "./remittance.js";
 
 /** @import { Claim, ClaimFilter, RemittanceDetails } from "../health/model.js" */
@@ -68,6 +69,12 @@ export class Desk {
     const commitments = await Promise.all(services.map((it) => commitment("authorisation", it)));
     const authorised = services.filter((_, at) => approved.includes(commitments[at])).map((it) => it.tag);
     return { text, year: Number.parseInt(dayText(from), 10), from, until, lines, services, authorised };
+  };
+
+  /** The claim's services, and the claim as the hospital sent it. @param {Claim} claim */
+  openWhole = async (claim) => {
+    const { from, until, lines, whole } = await this.#clerk.open(claim);
+    return { from, until, lines: lines.map(({ code, charge, units }) => ({ code, charge, units })), ...whole };
   };
 
   /** The lines with their codes, if the clerk may still read the record. @param {Claim} claim */
@@ -128,7 +135,10 @@ export class Desk {
     return (await clerk.me.operation((home) => sendRemittance(clerk, home, { id, payee, claims }))).remittance;
   }
 
-  remittances = async () => (await all(this.contract.remittances)).filter((it) => it.plan === this.#plan);
+  remittances = async () =>
+    (await all(this.contract.remittances))
+      .filter((it) => it.plan === this.#plan)
+      .map((details) => inOwnCurrency(this.paper, details));
 
   /** What payees still owe after their last remittance. */
   overpayments = async () => (await all(this.contract.overpayments)).filter((it) => it.plan === this.#plan);

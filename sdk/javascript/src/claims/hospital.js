@@ -8,7 +8,7 @@ import { attempt } from "../wire/patience.js";
 import { annexOf } from "./annex.js";
 import { blind } from "./bill.js";
 import { numberTag, privately } from "./keys.js";
-import { recordTag } from "./opening.js";
+import { recordTag, tagOf } from "./opening.js";
 import { among, atPlan, planKey, planKeys, secretOf } from "./plan.js";
 import { explanation, unlessUnadopted } from "./queries.js";
 
@@ -62,6 +62,12 @@ export async function voidClaim(me, paper, patient, which) {
  */
 export const appealClaim = async (me, paper, claim, grounds) =>
   atPlan(me, paper).contracts.claims.appeal({ claim, grounds: await digest(grounds) }, privately({}));
+
+/** For `JSON.stringify`. @param {string} _name @param {unknown} value */
+const sortedKeys = (_name, value) =>
+  value?.constructor === Object
+    ? Object.fromEntries(Object.entries(value).sort(([one], [other]) => (one < other ? -1 : 1)))
+    : value;
 
 const digest = async (/** @type {string} */ grounds) => hex(await sha256([grounds]));
 
@@ -126,10 +132,27 @@ async function prepare(me, paper, patient, bill, ids) {
   };
   const key = await planKey(me, paper, patient);
   const annex = await annexOf(paper, bill, clear.services);
-  const transient = { keys: [{ patient, keys: [key] }], filing, annex, claim: clear.lines, schedule: paper.schedule };
+  const asSent = {
+    format: "bill",
+    text: JSON.stringify({ ...bill, requests: undefined, witnesses: undefined, appeal: undefined }),
+  };
+  // What only says which claim is meant, or when, does not make a correction.
+  const content = JSON.stringify(
+    { ...JSON.parse(asSent.text), created: undefined, claim: undefined, replaces: undefined },
+    sortedKeys,
+  );
+  const original = JSON.stringify(await tagOf(paper.tagKey, content));
+  const transient = {
+    keys: [{ patient, keys: [key] }],
+    filing,
+    annex,
+    claim: clear.lines,
+    schedule: paper.schedule,
+    original,
+  };
   return {
     header,
     options: privately(transient, among(me, [paper.plan.insurer], witnesses)),
-    record: utf8(JSON.stringify({ ...clear, ...common, key, decimals: paper.decimals ?? 2 })),
+    record: utf8(JSON.stringify({ ...clear, ...common, key, decimals: paper.decimals ?? 2, asSent })),
   };
 }

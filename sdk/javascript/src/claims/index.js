@@ -6,7 +6,7 @@ export { Desk } from "./desk.js";
 export { appealClaim, fileClaim, handIn, voidClaim } from "./hospital.js";
 export { isDue } from "./paying.js";
 export { atPlan, makePlan, readPlans } from "./plan.js";
-export { eligibility, explanation, listClaims, ownExplanation, remittanceAdvice } from "./queries.js";
+export { eligibility, explanation, listClaims, ownExplanation, remittanceAdvice, statedLines } from "./queries.js";
 export { reasonText } from "./reasons.js";
 export { services } from "./record.js";
 

@@ -10,6 +10,7 @@ import { emptyBatch, failure, isAbout } from "./batch.js";
 import { entryOf, queued } from "./deciding.js";
 import { privately } from "./keys.js";
 import { idOf } from "./opening.js";
+import { inOwnCurrency } from "./plan.js";
 import { offsetPlans, sendRemittance } from "./remittance.js";
 
 /** @import { Claim, ClaimEntry, RemittanceDetails } from "../health/model.js" */
@@ -105,7 +106,7 @@ class PaymentRun {
     for (let conflicts = 0; ;) {
       const dues = await this.#next(listed);
       const found = await contract.remittanceAdvice(id, privately({})).catch(unlessAbsent);
-      if (found || !dues.length) return found?.details;
+      if (found || !dues.length) return found && inOwnCurrency(clerk.plan(listed[0].plan), found.details);
       const claims = dues.map((it) => it.claim);
       try {
         for (const patient of new Set(dues.filter((it) => it.needsAdoption).map((it) => it.claim.patient)))

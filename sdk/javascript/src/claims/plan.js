@@ -8,9 +8,9 @@ import { currency } from "./currencies.js";
 import { memberKey, memberSecret, privately } from "./keys.js";
 import { commitment, tagOf } from "./opening.js";
 
-/** @import { Terms, Enrolment, Plan } from "../health/model.js" */
+/** @import { Terms, Enrolment, Plan, RemittanceDetails } from "../health/model.js" */
 /** @import { Person } from "../health/person.js" */
-/** @typedef {{ allowed: number, copay: number, deductible: boolean, authorisation: boolean, excluded: boolean }} Service */
+/** @typedef {{ allowed: number, copay?: number, deductible?: boolean, authorisation?: boolean, excluded?: boolean }} Service by default only the deductible applies */
 /**
  * @typedef {object} Paper
  * @property {Plan} plan
@@ -20,7 +20,10 @@ import { commitment, tagOf } from "./opening.js";
  * @property {number | null} [decimals] of that currency
  * @property {Record<string, { enrolment: Enrolment, secret: { secret: string } }>} members by patient, for earlier releases. Coverage is on the ledger
  * @property {string} [circle] where it lies, if not on the channel
+ * @property {boolean} [external] whether the insurer's own system decides its claims
  */
+
+const USUAL_TERMS = { copay: 0, deductible: true, authorisation: false, excluded: false };
 
 /** A file's part for each circle. @param {string} file @returns {Paper[]} */
 export function readPlans(file) {
@@ -33,6 +36,13 @@ export function readPlans(file) {
     members;
   if (!parts.every(isPaper)) throw invalid("this is not the file of a plan");
   return /** @type {Paper[]} */ (parts);
+}
+
+/** The ledger's remittance says EUR for every bank currency but USD. @param {Paper} paper @param {RemittanceDetails} details */
+export function inOwnCurrency({ plan, billed }, details) {
+  if (plan.terms.currency === "CARE") return details;
+  const currency = /** @type {Terms["currency"]} */ (billed);
+  return { ...details, remittance: { ...details.remittance, currency } };
 }
 
 /** The caller where a plan lies. @param {Person} me @param {Paper} paper */
@@ -79,9 +89,9 @@ export async function makePlan(clerk, wish) {
   if (!/^\d\d-\d\d$/.test(yearStarts)) throw invalid("the start of the benefit year is written MM-DD");
   const [yearStartMonth, yearStartDay] = yearStarts.split("-").map(Number);
   const codes = [...Object.keys(wish.services ?? {}), ...(wish.excludedDiagnoses ?? [])].map(canonicalCode);
-  await clerk.contracts.claims.checkCodes(privately({ codes }));
   const tagKey = hex(random(32));
   const schedule = await scheduleOf(tagKey, wish);
+  await clerk.contracts.claims.checkCodes(privately({ codes, schedule }));
   const plan = await clerk.contracts.claims.registerPlan(
     { id: randomId(), terms, schedule: await commitment("schedule", schedule), network: [hospital] },
     { yearStartMonth, yearStartDay, billed, decimals },
@@ -95,7 +105,7 @@ export async function makePlan(clerk, wish) {
 async function scheduleOf(tagKey, { services = {}, excludedDiagnoses = [] }) {
   const tag = (/** @type {string} */ code) => tagOf(tagKey, canonicalCode(code));
   const tagged = await Promise.all(
-    Object.entries(services).map(async ([code, it]) => ({ tag: await tag(code), ...it })),
+    Object.entries(services).map(async ([code, it]) => ({ tag: await tag(code), ...USUAL_TERMS, ...it })),
   );
   if (new Set(tagged.map((it) => it.tag)).size < tagged.length)
     throw invalid("the fee schedule lists a service twice, under two names of its code system");

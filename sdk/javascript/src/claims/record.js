@@ -43,7 +43,15 @@ export async function openRecord(me, claim, purpose, tagKey) {
     authorised: list(sealed.authorised).map(({ salt, tag }) => ({ salt: text(salt), tag: text(tag) })),
     /** Empty in a record that an earlier release wrote. */
     key: text(sealed.key),
+    whole: { services: list(sealed.services), asSent: asSent(object(sealed.asSent)) },
   };
+}
+
+/** @param {ReturnType<typeof object>} sent */
+function asSent(sent) {
+  if (!sent.text) return null;
+  const referenced = Object.entries(object(sent.referenced)).map(([name, json]) => [name, jsonIn(text(json))]);
+  return { format: text(sent.format), claim: jsonIn(text(sent.text)), referenced: Object.fromEntries(referenced) };
 }
 
 /** For `catch`: nothing if the record is gone or lost, or the caller has no access or no key. @param {unknown} error @returns {Promise<undefined>} */

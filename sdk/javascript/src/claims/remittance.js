@@ -2,7 +2,7 @@
 
 import { unlessAbsent, unlessShortOfFunds } from "../health/refusals.js";
 import { privately } from "./keys.js";
-import { atPlan } from "./plan.js";
+import { atPlan, inOwnCurrency } from "./plan.js";
 
 /** @import { Claim } from "../health/model.js" */
 /** @import { Person } from "../health/person.js" */
@@ -41,12 +41,12 @@ export async function sendRemittance(clerk, home, { id, payee, claims, reference
     reference: isCare ? undefined : reference,
     offsetPlans: offsetPlans(clerk, plan).filter((it) => it !== plan),
   };
-  if (dryRun) return (await there.contracts.claims.previewPayment(payment, options)).details;
+  if (dryRun) return inOwnCurrency(paper, (await there.contracts.claims.previewPayment(payment, options)).details);
   if (paper.circle && isCare) {
     const { details } = await there.contracts.claims.previewPayment(payment, options);
     await fundCircle(home, there, BigInt(details.remittance.total));
   }
-  return there.contracts.claims.pay(payment, options);
+  return inOwnCurrency(paper, await there.contracts.claims.pay(payment, options));
 }
 
 /** Does nothing if the circle has enough, or the main channel has too little. @param {Person} home @param {Person} there @param {bigint} due */

@@ -414,7 +414,7 @@ export interface Contracts {
     carrySums(carry: Carry): Promise<Carried>;
     /** Returns the transferred accumulators to the member and the insurer. For patient, insurer. */
     carried(enrolmentId: string): Promise<Carried>;
-    /** Refuses a plan's code that no claim can have. For insurer. */
+    /** Refuses a plan's code that no claim can have, or a schedule that no claim could be filed under. For insurer. */
     checkCodes(callOptions?: Options): Promise<void>;
     /** Adds dated prices to a plan. For insurer. */
     setPrices(planId: string, callOptions?: Options): Promise<void>;
@@ -453,7 +453,7 @@ export interface Contracts {
     /** Stores a claim of the earlier format in the member's account. For insurer. */
     adopt(claimId: string, callOptions?: Options): Promise<ClaimEntry>;
     /** Requests prior authorisation for a period and a number of units. For practitioner. */
-    requestAuthorisation(request: AuthorisationRequest): Promise<AuthorisationDetails>;
+    requestAuthorisation(request: AuthorisationRequest, callOptions?: Options): Promise<AuthorisationDetails>;
     /** Approves or denies a request for prior authorisation. For insurer. */
     answerAuthorisation(answer: AuthorisationAnswer): Promise<AuthorisationDetails>;
     /** Withdraws a prior authorisation from a day, given in days since 1970. For practitioner, insurer. */
@@ -508,6 +508,34 @@ export interface Contracts {
     recordRefund(refund: OverpaymentRefund): Promise<Overpayment>;
     /** Returns how corrected claims have lowered an instalment plan. For patient, practitioner, insurer. */
     instalmentCredit(planId: string): Promise<InstalmentCredit>;
+    /** Registers a plan whose claims the insurer's own system decides. For insurer. */
+    registerExternalPlan(plan: NewPlan, options: PlanOptions): Promise<Plan>;
+    /** Records the insurer's own decision on a claim of an external plan. For insurer. */
+    stateDecision(claimId: string, version: number, round: number, callOptions?: Options): Promise<ClaimEntry>;
+    /** Returns a claim's member number, first insurer's result and stated adjustments. For patient, practitioner, insurer. */
+    claimFacts(claimId: string, callOptions?: Options): Promise<ClaimFacts>;
+    /** Returns the stated decisions behind a remittance. For patient, practitioner, insurer. */
+    remittedDecisions(remittanceId: string, callOptions?: Options): Promise<RemittedDecision[]>;
+    /** Records a member's benefits under an external plan. For insurer. */
+    stateBenefits(planId: string, patientId: string, asOf: number, callOptions?: Options): Promise<void>;
+    /** Returns a member's copays, and whether they have consented to claims. For patient, practitioner, insurer. */
+    deskBenefits(planId: string, patientId: string, day: number, callOptions?: Options): Promise<DeskBenefits>;
+    /** Lists the unanswered requests for prior authorisation under external plans. For insurer. */
+    openAuthorisations(after: string, limit: number): Promise<Page<OpenAuthorisation>>;
+    /** Sets all of a member's periods of cover under a plan. For insurer. */
+    setPeriods(cover: CoverPeriods): Promise<boolean>;
+    /** Tells the insurer which insurance card a patient has shown. For practitioner. */
+    presentCard(planId: string, patientId: string, sealed: string): Promise<void>;
+    /** Lists the insurance cards that are not matched yet. For insurer. */
+    presentedCards(after: string, limit: number): Promise<Page<PresentedCard>>;
+    /** Takes an insurance card off that list. For insurer. */
+    removeCard(card: PresentedCard): Promise<void>;
+    /** Pays like Pay, and lists a bank payment until it is marked as sent. For insurer. */
+    recordPayment(payment: ClaimPayment, callOptions?: Options): Promise<RemittanceDetails>;
+    /** Lists the recorded bank payments that are still to transfer. For insurer. */
+    unsentPayments(after: string, limit: number): Promise<Page<RemittanceDetails>>;
+    /** Records that a payment has gone to the bank. For insurer. */
+    markPaymentSent(remittanceId: string): Promise<void>;
   };
   governance: {
     /** Sets a retention period for records, once two organisations have submitted the same values. For hospital-admin. */
@@ -1132,6 +1160,11 @@ export type BatchResult = {
 export type Beats = {
   count: number;
 };
+export type BenefitStatement = {
+  deductibleLeft?: number | null;
+  outOfPocketLeft?: number | null;
+  services: ServiceBenefit[];
+};
 export type Benefits = {
   complete: boolean;
   covered: boolean;
@@ -1294,6 +1327,12 @@ export type ClaimExplanation = {
   settlements: ClaimSettlement[];
   totals: ClaimAmounts;
 };
+export type ClaimFacts = {
+  memberNumber?: string | null;
+  otherPayer?: OtherPayer | null;
+  priorResults: PriorResult[];
+  stated: StatedLine[];
+};
 export type ClaimFilter = {
   from?: number | null;
   states?: ("submitted" | "adjudicated" | "appealed")[] | null;
@@ -1387,6 +1426,17 @@ export type CoverChange = {
   secret: string;
   until?: number | null;
 };
+export type CoverPeriod = {
+  from: number;
+  until: number;
+};
+export type CoverPeriods = {
+  id: string;
+  patient: string;
+  periods: CoverPeriod[];
+  plan: string;
+  secret: string;
+};
 export type CoverResult = {
   enrolment: Enrolment;
   previousPlan?: string | null;
@@ -1457,6 +1507,12 @@ export type Designation = {
   isReader: boolean;
   keyHash: string;
   subject: string;
+};
+export type DeskBenefits = {
+  benefits?: BenefitStatement | null;
+  external: boolean;
+  hasConsent?: boolean | null;
+  stated?: number | null;
 };
 export type DowntimeCopy = {
   org: string;
@@ -1645,6 +1701,7 @@ export type Grant = {
 };
 export type Grantee = { subject: string } | { org: string } | { org: string; role: Role } | { group: string };
 export type Ground = "court-order" | "subject-access" | "correction" | "lost-keys";
+export type Group = "CO" | "PR" | "OA" | "PI";
 export type Guardian = {
   accepted?: number | null;
   approvedBy?: string | null;
@@ -1750,6 +1807,11 @@ export type LegalHold = {
   by: string[];
   order: string;
   released: string[];
+};
+export type LineAdjustment = {
+  amount: number;
+  group: Group;
+  reason: string;
 };
 export type LineOutcome = {
   allowed: number;
@@ -2265,6 +2327,10 @@ export type OpenAlert = {
   alert: Alert;
   patient: string;
 };
+export type OpenAuthorisation = {
+  code?: string | null;
+  details: AuthorisationDetails;
+};
 export type OpenResult = {
   decision: ("permit" | "deny");
   record?: Record | null;
@@ -2279,6 +2345,10 @@ export type OrgSettings = {
   fileHash?: string | null;
   jurisdiction?: string | null;
   revision?: number | null;
+};
+export type OtherPayer = {
+  paid: number;
+  remaining?: number | null;
 };
 export type Outcome = {
   claim: string;
@@ -2433,6 +2503,16 @@ export type PoolHospital = {
   org: string;
 };
 export type Power = "records" | "consent" | "appointments" | "trail";
+export type PresentedCard = {
+  patient: string;
+  plan: string;
+  sealed: string;
+};
+export type PriorResult = {
+  allowed?: number | null;
+  paid: number;
+  remaining?: number | null;
+};
 export type Profile = {
   dailyCap: number;
   inNetwork: string[];
@@ -2611,6 +2691,11 @@ export type RemittanceLine = {
   state: ClaimsState;
   totals: ClaimAmounts;
 };
+export type RemittedDecision = {
+  claim: string;
+  decision?: StatedDecision | null;
+  reversed?: StatedDecision | null;
+};
 export type RemittedServices = {
   claim: string;
   lines: ExplainedLine[];
@@ -2735,6 +2820,10 @@ export type Seat = {
   org: string;
 };
 export type SecondParty = "otherMember" | "colleague" | "patient" | "registrar";
+export type ServiceBenefit = {
+  name?: string | null;
+  sharing?: CostSharing | null;
+};
 export type Settings = {
   careCap: string;
   creditCap: string;
@@ -2778,6 +2867,15 @@ export type State = {
 export type StateRow = {
   key: string;
   value: string;
+};
+export type StatedDecision = {
+  codes?: string | null;
+  lines: StatedLine[];
+};
+export type StatedLine = {
+  adjustments: LineAdjustment[];
+  paid: number;
+  remarks: string[];
 };
 export type Stats = {
   absent: number;

@@ -12,7 +12,7 @@ use super::claim::Tariff;
 use super::code_systems::{
     CPT, HCPCS, SYSTEMS, canonical, canonical_modifier, counterparts, systems_of,
 };
-use super::reasons;
+use super::{modifiers, reasons};
 
 const TABLES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../javascript/src/claims/tables.js");
 const UPDATE: &str = "UPDATE_VECTORS=1 cargo test -p carecord-sdk --lib fhir::javascript";
@@ -27,6 +27,7 @@ fn tables() -> String {
     };
     let reasons = json!(BTreeMap::from_iter(LineReason::ALL.iter().map(|it| reason(it.as_str()))));
     let systems = serde_json::to_string(&SYSTEMS).unwrap();
+    let pricing = json!(modifiers::pricing());
     format!(
         "// biome-ignore-all format: generated\n\
          // Written from the Rust SDK's tables by `{UPDATE}`.\n\n\
@@ -35,6 +36,7 @@ fn tables() -> String {
          export const CODES_MAX = {CODES_MAX};\n\
          export const DIAGNOSES_MAX = {DIAGNOSES_MAX};\n\
          export const SYSTEMS = {systems};\n\
+         export const PRICING_MODIFIERS = {pricing};\n\
          /** @type {{Record<string, number>}} */\n\
          export const CURRENCIES = {currencies};\n\
          /** @type {{Record<string, {{ text: string, carc: string | null }}>}} */\n\

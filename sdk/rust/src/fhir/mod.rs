@@ -16,6 +16,7 @@ pub mod folder;
 #[cfg(test)]
 mod javascript;
 pub mod markup;
+pub mod modifiers;
 pub mod read;
 pub mod reasons;
 pub mod response;

@@ -4,7 +4,7 @@ mod adjudication;
 mod items;
 mod json;
 
-use carecord_health::claims::api::{ClaimExplanation, ClaimState};
+use carecord_health::claims::api::{ClaimExplanation, ClaimState, StatedLine};
 use serde_json::{Value, json};
 
 use self::json::{merged, money, term, unknown};
@@ -30,13 +30,18 @@ pub struct Report<'a> {
 impl Report<'_> {
     /// The ClaimResponse for the provider, as JSON text. It contains no service or diagnosis code.
     pub fn claim_response(&self) -> String {
+        self.claim_response_stating(&[])
+    }
+
+    /// The same with the adjustments and remark codes that an insurer's own system stated for each line.
+    pub fn claim_response_stating(&self, stated: &[StatedLine]) -> String {
         let claim = &self.explanation.entry.claim;
         let own = json!({
             "resourceType": "ClaimResponse",
             "request": self.request(),
             "requestor": organisation(claim.provider.as_str()),
             "payeeType": self.payee_type(),
-            "item": items::of_response(self),
+            "item": items::restated(self, items::of_response(self), stated),
             "processNote": self.notes(None),
         });
         json::text(&merged(self.common(), own))
@@ -44,6 +49,11 @@ impl Report<'_> {
 
     /// The ExplanationOfBenefit for the member, as JSON text.
     pub fn explanation_of_benefit(&self) -> String {
+        self.explanation_of_benefit_stating(&[])
+    }
+
+    /// The same with the adjustments and remark codes that an insurer's own system stated for each line.
+    pub fn explanation_of_benefit_stating(&self, stated: &[StatedLine]) -> String {
         let ClaimExplanation { entry, lines, .. } = self.explanation;
         let incomplete =
             "The service codes are missing, because the claim's record could not be read.";
@@ -58,7 +68,7 @@ impl Report<'_> {
             },
             "insurance": [{"focal": true, "coverage": on_ledger("enrolment", entry.claim.enrolment.as_str())}],
             "diagnosis": items::diagnoses(self),
-            "item": items::of_explanation(self),
+            "item": items::restated(self, items::of_explanation(self), stated),
             "processNote": self.notes(self.matching_services().is_empty().then_some(incomplete)),
         });
         json::text(&merged(self.common(), own))

@@ -31,7 +31,7 @@ use crate::health::Call;
 pub use bill::Bill;
 pub use openings::{DecisionKey, Openings};
 pub use record::{ClaimRecord, RecordDetails};
-pub use sealed::OpenedBill;
+pub use sealed::{OpenedBill, WholeClaim};
 
 /// A plan with what insurer and providers keep to themselves.
 #[derive(Clone, Debug)]

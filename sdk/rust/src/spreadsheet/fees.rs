@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use carecord_health::claims::terms::SERVICES_MAX;
+use carecord_health::claims::PRICES_MAX;
 
 use super::RowError;
 use super::amounts::{Amounts, without_units};
@@ -167,8 +167,8 @@ pub fn price_list(bytes: &[u8], currency: &Currency) -> Result<Vec<PriceRow>, Ro
                 return Err(RowError::new(row.line, cause, "keep one row for each code"));
             }
         }
-        if prices.len() > SERVICES_MAX {
-            let cause = format!("a fee schedule has at most {SERVICES_MAX} services");
+        if prices.len() > PRICES_MAX {
+            let cause = format!("a fee schedule has at most {PRICES_MAX} prices");
             return Err(RowError::new(row.line, cause, "remove services that are never billed"));
         }
     }

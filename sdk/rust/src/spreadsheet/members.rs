@@ -55,11 +55,18 @@ pub(super) const UNTIL: Column = Column {
                coverageenddate bis ende gültigbis",
     fallbacks: "",
 };
+const NAME_PATIENT: &str = "give the patient's user name or id";
 const LAYOUT: Layout = Layout {
     columns: &[PATIENT, NUMBER, FROM, UNTIL, SUBSCRIBER, PERSON, BIRTH, RELATIONSHIP],
     required: 1,
     label: |header| header.replace(" #", " number"),
-    hint: "name the columns patient, member number, from and until, and remove others. All rows are enrolled in one plan",
+    hint: "name the columns patient or date of birth, member number, from and until, and remove others. All rows are enrolled in one plan",
+};
+/// For a list that names its members only as the insurer knows them.
+const WITHOUT_PATIENTS: Layout = Layout {
+    columns: &[NUMBER, BIRTH, PATIENT, FROM, UNTIL, SUBSCRIBER, PERSON, RELATIONSHIP],
+    required: 2,
+    ..LAYOUT
 };
 
 /// One period of cover.
@@ -85,6 +92,9 @@ pub struct RosterRow {
     pub member: MemberRow,
     /// Members with the same subscriber id share the family limits.
     pub subscriber: Option<String>,
+    /// The date of birth, if the row can name its member by that and the number. `member.patient` is then empty, or may be a
+    /// person's own name.
+    pub born: Option<i64>,
 }
 
 /// Like [`roster`], without the families.
@@ -92,7 +102,11 @@ pub fn members(
     bytes: &[u8],
     order: Option<DateOrder>,
 ) -> Result<Vec<Result<MemberRow, RowError>>, RowError> {
-    Ok(roster(bytes, order)?.into_iter().map(|row| row.map(|it| it.member)).collect())
+    let named = |RosterRow { member, .. }| match member.patient.is_empty() {
+        true => Err(RowError::new(member.row, "`patient` is empty", NAME_PATIENT)),
+        false => Ok(member),
+    };
+    Ok(roster(bytes, order)?.into_iter().map(|row| row.and_then(named)).collect())
 }
 
 /// Reads each row on its own. The whole file is refused if its columns or its date order are in doubt.
@@ -100,7 +114,8 @@ pub fn roster(
     bytes: &[u8],
     order: Option<DateOrder>,
 ) -> Result<Vec<Result<RosterRow, RowError>>, RowError> {
-    let sheet = Sheet::read(bytes, &LAYOUT)?;
+    let sheet = Sheet::read(bytes, &LAYOUT)
+        .or_else(|error| Sheet::read(bytes, &WITHOUT_PATIENTS).map_err(|_| error))?;
     sheet.check_unread(|header, values| objection(&sheet, header, values))?;
     let dates = Dates::new(&[sheet.values(&FROM), sheet.values(&UNTIL)].concat(), order);
     let mut cells =
@@ -112,24 +127,37 @@ pub fn roster(
             hint,
         ));
     }
-    let rows = Vec::from_iter(sheet.rows.iter().map(|row| member(&sheet, row, &dates)));
+    let births =
+        Dates::new(&[FROM, UNTIL, BIRTH].map(|column| sheet.values(&column)).concat(), order);
+    let rows = Vec::from_iter(sheet.rows.iter().map(|row| member(&sheet, row, &dates, &births)));
     check_numbers(&sheet, &rows)?;
     Ok(rows)
 }
 
-fn member(sheet: &Sheet, row: &Row, dates: &Dates) -> Result<RosterRow, RowError> {
+fn member(sheet: &Sheet, row: &Row, dates: &Dates, births: &Dates) -> Result<RosterRow, RowError> {
     sheet.check_width(row)?;
     let [patient, first, last] = [PATIENT, FROM, UNTIL].map(|it| sheet.cell(row, &it));
-    let name = patient
-        .identifier()?
-        .ok_or_else(|| patient.refuse("is empty", "give the patient's user name or id"))?;
+    let name = patient.identifier()?.unwrap_or_default();
     let (member_number, subscriber) = numbers(sheet, row)?;
+    let birth = sheet.cell(row, &BIRTH);
+    let names_user = !name.is_empty() && is_one_of(sheet.heading(&PATIENT).text, PATIENT.synonyms);
+    let born = match member_number.is_some() && !names_user {
+        true if name.is_empty() => day(birth, births)?,
+        true => day(birth, births).unwrap_or_default(),
+        false => None,
+    };
+    if name.is_empty() && born.is_none() {
+        return Err(patient.refuse(
+            "is empty",
+            "give the patient's user name or id, or their member number and date of birth",
+        ));
+    }
     let (from, until) = (day(first, dates)?, day(last, dates)?);
     if from.zip(until).is_some_and(|(from, until)| until < from) {
         return Err(last.refuse("is before `from`", "give the first and the last day of cover"));
     }
     let member = MemberRow { row: row.line, patient: name.to_owned(), member_number, from, until };
-    Ok(RosterRow { member, subscriber })
+    Ok(RosterRow { member, subscriber, born })
 }
 
 /// The number of the person, and that of the family.
@@ -203,7 +231,9 @@ fn check_numbers(sheet: &Sheet, rows: &[Result<RosterRow, RowError>]) -> Result<
         let differs =
             |column: &Column| sheet.cell(cells, column).text != sheet.cell(earlier, column).text;
         let is_family = may_be_shared && sheet.cell(cells, &PERSON).text.is_empty();
-        if *patient != member.patient && (is_family || [BIRTH, RELATIONSHIP].iter().any(differs)) {
+        let is_other = *patient != member.patient;
+        let may_be_other = is_other || patient.is_empty();
+        if (is_other && is_family) || (may_be_other && [BIRTH, RELATIONSHIP].iter().any(differs)) {
             let cause = format!("another patient has the same number in row {}", earlier.line);
             let hint = "add a column `person code`, or give each person their own `member number`";
             return Err(RowError::new(member.row, cause, hint));

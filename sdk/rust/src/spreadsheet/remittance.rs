@@ -1,9 +1,10 @@
 //! Remittances as CSV that is safe to open in a spreadsheet.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use carecord_health::claims::api::{RemittanceAdvice, RemittanceLine};
 
+use super::service_lines::{Itemised, StatedClaim};
 use crate::fhir::amount::Currency;
 use crate::fhir::date::date_of_second;
 use crate::fhir::reasons;
@@ -18,8 +19,16 @@ pub(super) type Cells = Vec<(&'static str, String)>;
 
 /// One row for each claim and each adjustment. The `amount` column of a remittance adds up to its payment.
 pub fn remittance(advices: &[RemittanceAdvice], currency: &Currency) -> String {
-    let rows = advices.iter().map(|advice| {
-        let claims = advice.lines.iter().map(|it| claim(it, currency));
+    let computed = advices.iter().map(|advice| (advice.clone(), Vec::new(), Vec::new()));
+    stated_remittance(&Vec::from_iter(computed), currency)
+}
+
+/// The same with the reason codes that an insurer's own system stated.
+pub fn stated_remittance(advices: &[Itemised], currency: &Currency) -> String {
+    let rows = advices.iter().map(|(advice, _, stated)| {
+        let claims = advice.lines.iter().map(|line| {
+            claim(line, stated.iter().find(|stated| stated.claim == line.claim), currency)
+        });
         (advice, claims.chain(adjustments(advice, currency)).collect())
     });
     write(COLUMNS, rows, currency)
@@ -53,8 +62,15 @@ pub(super) fn write<'a>(
     format!("{}{}", if bytes.is_ascii() { "" } else { "\u{feff}" }, String::from_utf8_lossy(&bytes))
 }
 
-fn claim(line: &RemittanceLine, currency: &Currency) -> Cells {
+fn claim(line: &RemittanceLine, stated: Option<&StatedClaim>, currency: &Currency) -> Cells {
     let words = Vec::from_iter(line.reasons.iter().map(|it| it.as_str()));
+    let carc = match stated.filter(|stated| !stated.lines.is_empty()) {
+        Some(stated) => {
+            let adjustments = stated.lines.iter().flat_map(|service| &service.line.adjustments);
+            Vec::from_iter(BTreeSet::from_iter(adjustments.map(|part| part.reason.as_str())))
+        }
+        None => words.iter().filter_map(|word| reasons::carc(word)).collect(),
+    };
     vec![
         ("type", if line.amount < 0 { "recovery" } else { "claim" }.to_owned()),
         ("claim number", inert(line.number.as_deref().unwrap_or_default())),
@@ -70,7 +86,7 @@ fn claim(line: &RemittanceLine, currency: &Currency) -> Cells {
         ("paid before", currency.format(line.paid_before)),
         ("amount", currency.format(line.amount)),
         ("reasons", words.join(" ")),
-        ("carc", Vec::from_iter(words.into_iter().filter_map(reasons::carc)).join(" ")),
+        ("carc", carc.join(" ")),
     ]
 }
 

@@ -35,7 +35,7 @@ vocabulary! {
 }
 
 vocabulary! {
-    /// A sum of what a member pays in a benefit year.
+    /// A sum of what is paid in a benefit year.
     open Accumulator {
         /// The general deductible.
         Deductible = "deductible",
@@ -51,6 +51,8 @@ vocabulary! {
         OutsideOutOfPocket = "out-of-network out-of-pocket maximum",
         /// All coinsurance.
         Coinsurance = "coinsurance maximum",
+        /// What the insurer has paid, over all categories.
+        Benefit = "benefit maximum",
     }
 }
 

@@ -31,7 +31,8 @@ const STAYING: &[&str] = &[
     "payplanof remittance claimindexed claimmigration claimoptions claimcover claimreview claimstate",
     "claimqueue claimrecord claimnumber claimaccount claimcounted claimslot claimdata claimgroup",
     "claimauthlimits claimauthof claimpayees claimremittance claimoverpaid claimrefund claimauthend",
-    "claimrules claimlimits claimprices",
+    "claimrules claimlimits claimprices claimexternal claimauthopen claimunsent",
+    "claimcard claimlonglist claimpricepart",
     // Appointments belong to a pool.
     "apcheckpoint",
     "apqual approfile apslot apcalendar apfree apoffer apoffering aprequest apmine apwait apmatch",

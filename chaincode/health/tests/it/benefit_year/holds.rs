@@ -158,3 +158,19 @@ fn a_claim_without_groups_holds_another_service_of_its_revenue_code() {
     insured.change("Release", &other).unwrap();
     assert_eq!(insured.decide(&other).totals.allowed, 900);
 }
+
+#[test]
+fn a_modifier_that_changes_the_payment_needs_its_own_price() {
+    let mut insured = Insured::with_rules(&BenefitRules::default()).unwrap();
+    insured.set_price("surgery", &[], DAY, 1_000);
+    let mut assisted = visit("surgery", 2_000);
+    assisted.filing["lines"][0]["modifiers"] = json!([tag("80")]);
+    let claim = insured.file(&assisted);
+    let decide = |insured: &mut Insured| {
+        insured.keyed("Decide", json!([claim]), json!({"modifiers": [tag("80")]}))
+    };
+    refused(decide(&mut insured), "has a modifier that changes the payment");
+    insured.set_price("surgery", &["80"], DAY, 160);
+    decide(&mut insured).unwrap();
+    assert_eq!(insured.explain(&claim).totals.allowed, 160);
+}

@@ -4,6 +4,7 @@ mod adoption;
 mod categories;
 mod concurrency;
 mod coverage;
+mod external;
 mod fixture;
 mod holds;
 mod life_cycle;

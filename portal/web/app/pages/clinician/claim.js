@@ -7,7 +7,7 @@ import { claimFacts, historyCard, lineTable } from "../../claims/explanation.js"
 import { copyOf, submit } from "../../claims/filing.js";
 import { button, form, lines } from "../../forms.js";
 import { actions, callout, card, download, faint, folded, link } from "../../parts.js";
-import { appealClaim, atPlan, explanation, voidClaim } from "../../sdk/claims.js";
+import { appealClaim, atPlan, explanation, statedLines, voidClaim } from "../../sdk/claims.js";
 import { randomId } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { t } from "../../texts.js";
@@ -23,9 +23,10 @@ export async function page(me, plan, id) {
   if (!paper) throw new Mistake(t("Import this claim's plan file first."));
   const entry = await atPlan(me.person, paper).contracts.claims.claimEntry(id);
   const { claim, state } = entry;
-  const [known, copy] = await Promise.all([
+  const [known, copy, stated] = await Promise.all([
     explanation(me.person, paper, claim).catch(unlessUnadopted),
     copyOf(me, claim),
+    statedLines(me.person, paper, claim),
   ]);
   const [title, isLive] = [claimName(claim, known), state !== "voided" && state !== "closed"];
   return {
@@ -35,7 +36,7 @@ export async function page(me, plan, id) {
       actions(link(`#/billing/${claim.patient}`, t("All claims"))),
       claimFacts(me, entry, known),
       known
-        ? card(t("Services"), lineTable(known, { names: copy?.items.map((it) => serviceName(it.code ?? "")) }))
+        ? card(t("Services"), lineTable(known, { names: copy?.items.map((it) => serviceName(it.code ?? "")), stated }))
         : callout("warn", t("The amounts of this claim are not available here. Ask the insurer for them.")),
       folded(t("Correct this claim"), correcting(me, paper, claim, known, copy)),
       isLive && isFinal(entry) && folded(t("Appeal the decision"), appealing(me, paper, claim, title)),

@@ -7,6 +7,7 @@ import { claimFacts, historyCard, lineTable } from "../../claims/explanation.js"
 import { inPlainWords, plainly } from "../../claims/refusals.js";
 import { box, button, form, lines } from "../../forms.js";
 import { actions, callout, card, faint, folded, link } from "../../parts.js";
+import { statedLines } from "../../sdk/claims.js";
 import { go } from "../../shell.js";
 import { t } from "../../texts.js";
 import { Mistake, told } from "../../trouble.js";
@@ -34,7 +35,10 @@ export async function page(me, plan, id) {
   const present = await desk.explanation(claim).catch(note);
   const noteOrHold = (/** @type {CarecordError} */ error) =>
     isAbout(error, "/hold") ? void problems.push(held(desk, entry, error)) : note(error);
-  const preview = entry.waiting && present ? await desk.preview(claim).catch(noteOrHold) : undefined;
+  const { external } = desk.paper;
+  if (external && entry.waiting) problems.push(faint(t("Your own claims system decides the claims of this plan.")));
+  const stated = await statedLines(me.person, desk.paper, claim).catch(note);
+  const preview = entry.waiting && present && !external ? await desk.preview(claim).catch(noteOrHold) : undefined;
   const shown = preview ?? present;
   return {
     title: claimName(claim, present),
@@ -47,7 +51,7 @@ export async function page(me, plan, id) {
       shown &&
         card(
           preview ? t("Preview of the decision") : t("Services"),
-          lineTable(shown, { names: coded && serviceNames(coded), isPreview: Boolean(preview) }),
+          lineTable(shown, { names: coded && serviceNames(coded), isPreview: Boolean(preview), stated }),
           !coded && faint(t("The service codes are not available to you.")),
           preview && confirming(desk, preview),
         ),

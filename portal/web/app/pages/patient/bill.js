@@ -35,7 +35,11 @@ export async function page(me, id) {
         ? [
             card(
               t("Services"),
-              lineTable(explanation, { names: lines && serviceNames(lines), isOwn: true }),
+              lineTable(explanation, {
+                names: lines && serviceNames(lines),
+                isOwn: true,
+                stated: await bill.stated?.(),
+              }),
               !lines && faint(unreadable(bill)),
               faint(help),
             ),

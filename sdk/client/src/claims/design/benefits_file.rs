@@ -51,6 +51,7 @@ struct Section {
     family_out_of_pocket_max: Number,
     yearly_coinsurance_max: Number,
     family_yearly_coinsurance_max: Number,
+    benefit_max: Number,
 }
 
 #[derive(Deserialize)]
@@ -163,6 +164,7 @@ impl File {
                     source.maximum(&it.yearly_coinsurance_max)?,
                     source.maximum(&it.family_yearly_coinsurance_max)?,
                 ),
+                (Benefit, source.amount(&it.benefit_max)?, None),
             ] {
                 match (person, family) {
                     (None, None) => {}
@@ -171,6 +173,11 @@ impl File {
                     }
                     _ if of == Coinsurance && deductible != Deductible => {
                         return refuse("the yearly coinsurance maximum belongs in [in_network]");
+                    }
+                    _ if of == Benefit && deductible != Deductible => {
+                        return refuse(
+                            "the benefit maximum of the whole plan belongs in [in_network]",
+                        );
                     }
                     _ => limits.push(YearlyLimit { of, person, family }),
                 }

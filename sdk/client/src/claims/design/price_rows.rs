@@ -1,7 +1,7 @@
 //! Turns the rows of a price list into a schedule, dated prices and categories.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use carecord_health::calendar::DAY_MIN;
 use carecord_health::claims::UNPRICED;
@@ -37,6 +37,34 @@ pub(super) fn services(rows: &[PriceRow], key: &[u8; 32]) -> Outcome<Vec<Service
         }
     }
     Ok(services.into_values().map(|(_, service)| service).collect())
+}
+
+/// Every claim carries the schedule. So a long one hands over its prices, and keeps only the entries that say more than a price.
+pub(super) fn take_prices(
+    services: &mut Vec<Service>,
+    codes: &[String],
+    key: &[u8; 32],
+) -> Vec<DatedPrice> {
+    let mut prices = Vec::new();
+    for service in services.iter_mut().filter(|service| service.allowed != UNPRICED) {
+        let allowed = std::mem::replace(&mut service.allowed, UNPRICED);
+        prices.push(DatedPrice {
+            tag: service.tag.clone(),
+            modifiers: Vec::new(),
+            from: DAY_MIN,
+            until: None,
+            allowed,
+        });
+    }
+    // A hospital's client finds a code without a system only in the schedule.
+    let bare = codes.iter().filter(|code| !code.contains('|'));
+    let bare = BTreeSet::from_iter(bare.map(|code| tag(key, code)));
+    services.retain(|service| {
+        let has_terms =
+            service.copay > 0 || !service.deductible || service.authorisation || service.excluded;
+        has_terms || bare.contains(&service.tag)
+    });
+    prices
 }
 
 /// `from` is the first day of a row that has none.

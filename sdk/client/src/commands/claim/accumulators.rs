@@ -119,7 +119,7 @@ pub(super) async fn adjust(me: &Acting, step: Adjust) -> Outcome<()> {
         AccumulatorAdjustment { plan, day, currency, deductible, out_of_pocket, replaces_lost };
     client.adjust(&patient, &adjustment).await?;
     me.note(&format!("the adjustment is saved for the benefit year that includes {}", date(day)));
-    print_benefits(me, &client, &patient, day).await
+    print_benefits(me, &client, &patient, day, None).await
 }
 
 pub(super) async fn carry(me: &Acting, step: Carry) -> Outcome<()> {

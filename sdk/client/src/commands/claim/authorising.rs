@@ -6,6 +6,7 @@ use carecord_health::claims::Authorisation;
 use carecord_health::claims::api::AuthorisationDetails;
 use carecord_health::vocabulary::Decision;
 use carecord_sdk::fhir::claim::{Intent, RequestedService, Tariff};
+use carecord_sdk::fhir::code_systems::canonical;
 use carecord_sdk::fhir::date::date;
 use carecord_sdk::fhir::folder::is_named_fhir;
 use clap::Args;
@@ -102,8 +103,13 @@ impl LimitOptions {
 pub(super) async fn ask(me: &Acting, step: Ask) -> Outcome<()> {
     let (client, path) = (step.plan.connect(me)?, Path::new(&step.code));
     let tariff = client.plan()?.tariff()?;
+    let is_external = client.plan()?.is_external();
     if step.code.contains('|') || !(is_named_fhir(path) || path.exists()) {
-        step.request(me, &client, named_service(me, &tariff, &step.code)).await?;
+        let services = match is_external {
+            true => vec![(canonical(&step.code), Limits::default())],
+            false => named_service(me, &tariff, &step.code),
+        };
+        step.request(me, &client, services).await?;
         if step.limits.units.is_none() {
             me.output.warning("this request is for any number of units. Limit it with --units, here or in `carecord claim authorise`");
         }
@@ -112,7 +118,11 @@ pub(super) async fn ask(me: &Acting, step: Ask) -> Outcome<()> {
     let (document, patient) = (fhir::document(path)?, me.id_of(&step.patient)?);
     let (mut tray, mut services) = (Tray::new(me, path), Vec::new());
     for filed in tray.sort(&document, &patient, &step.selection, Intent::Authorisation)? {
-        match filed.requested_services(&tariff) {
+        let requested = match is_external {
+            true => filed.all_requested_services(&tariff),
+            false => filed.requested_services(&tariff),
+        };
+        match requested {
             Ok(all) if all.is_empty() => tray.pass(&filed, "the plan wants none of it authorised"),
             Ok(all) => services.extend(all.into_iter().map(with_limits)),
             Err(why) => tray.unread(&filed, &why),

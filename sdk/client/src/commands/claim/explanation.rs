@@ -50,9 +50,10 @@ pub(super) async fn export(me: &Acting, step: Export) -> Outcome<()> {
         currency: &explained.currency,
         created: now_unix_s(),
     };
+    let stated = client.stated_lines(&claim).await?;
     let text = match step.format {
-        Resource::ClaimResponse => report.claim_response(),
-        Resource::ExplanationOfBenefit => report.explanation_of_benefit(),
+        Resource::ClaimResponse => report.claim_response_stating(&stated),
+        Resource::ExplanationOfBenefit => report.explanation_of_benefit_stating(&stated),
     };
     match &step.out {
         Some(path) => replace_secret(path, text.as_bytes()),
@@ -64,7 +65,9 @@ pub(super) async fn show(me: &Acting, named: NamedClaim) -> Outcome<()> {
     let (client, located) = named.find(me).await?;
     let Explained { explanation: claim, services, currency, .. } = client.explain(&located).await?;
     let breakdown = client.breakdown(&located).await?;
+    let stated = client.stated_lines(&located).await?;
     let mut value = document("explanation", &claim);
+    value["stated"] = json!(stated);
     value["services"] = json!(services);
     value["breakdown"] = json!(breakdown);
     me.output.result(&value, || {
@@ -73,6 +76,7 @@ pub(super) async fn show(me: &Acting, named: NamedClaim) -> Outcome<()> {
             lines: &claim.lines,
             services: &services,
             benefits: &breakdown.benefits,
+            stated: &stated,
             currency: &view.currency,
             decided: claim.decided,
         };

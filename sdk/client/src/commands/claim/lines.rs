@@ -1,7 +1,8 @@
 //! Explains a decision line by line.
 
 use carecord_health::claims::api::{
-    AppliedBenefit, ClaimAmounts, CostSharing, ExplainedLine, LineReason,
+    AdjustmentGroup, AppliedBenefit, ClaimAmounts, CostSharing, ExplainedLine, LineAdjustment,
+    LineReason, StatedLine,
 };
 use carecord_sdk::fhir::amount::Currency;
 use carecord_sdk::fhir::claim::ServiceLine;
@@ -15,6 +16,8 @@ pub(super) struct Lines<'a> {
     pub lines: &'a [ExplainedLine],
     pub services: &'a [ServiceLine],
     pub benefits: &'a [AppliedBenefit],
+    /// Empty unless the insurer's own system has decided.
+    pub stated: &'a [StatedLine],
     pub currency: &'a Currency,
     pub decided: bool,
 }
@@ -27,7 +30,7 @@ impl Lines<'_> {
             [
                 line.sequence.to_string(),
                 cell(line.from.zip(line.until).map(|(from, until)| period(from, until))),
-                cell(self.services.get(position).map(code_with_modifiers)),
+                cell(self.services.get(position).map(ServiceLine::as_billed)),
                 cell(quantity(line, self.benefits.get(position))),
                 self.currency.format(submitted),
                 share(allowed),
@@ -60,7 +63,13 @@ impl Lines<'_> {
                 self.benefits.get(position).unwrap_or(&unknown);
             let name = category.as_deref().unwrap_or_default();
             text.push(format!("Line {}: {name}", line.sequence));
-            text.extend(sharing.iter().map(|it| format!("  Benefit: {}.", self.rule(it))));
+            if let Some(stated) = self.stated.get(position) {
+                text.extend(self.stated_reasons(stated));
+                continue;
+            }
+            text.extend(
+                sharing.iter().map(|it| format!("  Benefit: {}.", rule(it, self.currency))),
+            );
             text.extend(line.reasons.iter().map(|it| self.reason(*it, &line.amounts)));
             text.extend(
                 (!reached.is_empty()).then(|| format!("  Reached: {}.", reached.join(", "))),
@@ -69,24 +78,18 @@ impl Lines<'_> {
         Vec::from_iter(text.iter().map(|it| plain(it.trim_end()))).join("\n")
     }
 
-    fn rule(&self, sharing: &CostSharing) -> String {
-        let (amount, unit) = (self.currency.format(sharing.copay), sharing.copay_per.as_str());
-        let bound = |word, minor: Option<u64>| {
-            minor.map(|it| format!(" ({word} {})", self.currency.format(it))).unwrap_or_default()
-        };
-        let bounds =
-            bound("at least", sharing.coinsurance_min) + &bound("at most", sharing.coinsurance_max);
-        let mut steps = [
-            sharing.deductible.then(|| "any deductible".to_owned()),
-            (sharing.copay > 0).then(|| format!("a copay of {amount} for each {unit}")),
-            (sharing.coinsurance_bps > 0)
-                .then(|| format!("{} coinsurance{bounds}", percent(sharing.coinsurance_bps))),
-        ];
-        if sharing.copay_first {
-            steps.swap(0, 1);
+    fn stated_reasons(&self, line: &StatedLine) -> Vec<String> {
+        let mut text = Vec::new();
+        for LineAdjustment { group, reason, amount } in &line.adjustments {
+            let whose = match group {
+                AdjustmentGroup::Patient => "The member owes",
+                _ => "The member does not owe",
+            };
+            let amount = self.currency.format(*amount);
+            text.push(format!("  {whose} {amount}: reason {}-{reason}.", group.as_str()));
         }
-        let steps = Vec::from_iter(steps.into_iter().flatten());
-        if steps.is_empty() { "no charge".to_owned() } else { steps.join(", then ") }
+        text.extend(line.remarks.iter().map(|code| format!("  Remark {code}.")));
+        text
     }
 
     fn reason(&self, reason: LineReason, amounts: &ClaimAmounts) -> String {
@@ -110,8 +113,23 @@ fn quantity(line: &ExplainedLine, benefit: Option<&AppliedBenefit>) -> Option<St
     Some(padded.trim_end_matches('0').trim_end_matches('.').to_owned())
 }
 
-/// A service as billers write it, such as `27447-LT`.
-fn code_with_modifiers(service: &ServiceLine) -> String {
-    let codes = service.codes.iter().take(1).chain(&service.modifiers);
-    Vec::from_iter(codes.filter_map(|code| code.rsplit('|').next())).join("-")
+/// What a member pays, in words.
+pub(super) fn rule(sharing: &CostSharing, currency: &Currency) -> String {
+    let (amount, unit) = (currency.format(sharing.copay), sharing.copay_per.as_str());
+    let bound = |word, minor: Option<u64>| {
+        minor.map(|it| format!(" ({word} {})", currency.format(it))).unwrap_or_default()
+    };
+    let bounds =
+        bound("at least", sharing.coinsurance_min) + &bound("at most", sharing.coinsurance_max);
+    let mut steps = [
+        sharing.deductible.then(|| "any deductible".to_owned()),
+        (sharing.copay > 0).then(|| format!("a copay of {amount} for each {unit}")),
+        (sharing.coinsurance_bps > 0)
+            .then(|| format!("{} coinsurance{bounds}", percent(sharing.coinsurance_bps))),
+    ];
+    if sharing.copay_first {
+        steps.swap(0, 1);
+    }
+    let steps = Vec::from_iter(steps.into_iter().flatten());
+    if steps.is_empty() { "no charge".to_owned() } else { steps.join(", then ") }
 }

@@ -22,7 +22,8 @@ use crate::output::table;
 pub(super) struct Remit {
     #[command(flatten)]
     plans: Plans,
-    /// Reference of the bank transfer, for a plan that is not in CARE. It is visible in the channel's blocks.
+    /// Reference of the bank transfer, for a plan that is not in CARE. Use a new one for each run: a repeat also lists the
+    /// payments that are already recorded under it. It is visible in the channel's blocks.
     #[arg(long)]
     reference: Option<String>,
     /// Show the payments, and make none.
@@ -59,15 +60,30 @@ struct Debt {
 
 pub(super) async fn remit(me: &Acting, step: Remit) -> Outcome<()> {
     let client = step.plans.connect(me)?;
-    let options = PaymentOptions { reference: step.reference, ..PaymentOptions::default() };
+    let mut earlier = Vec::new();
     let batch = if step.dry_run {
         let Batch { done, failed, held } = client.preview_payments().await?;
         Batch { done: done.into_iter().map(|it| it.details).collect(), failed, held }
+    } else if let Some(reference) = &step.reference {
+        let run = client.pay_under(reference).await?;
+        earlier = run.earlier;
+        Batch { done: [earlier.clone(), run.batch.done].concat(), ..run.batch }
     } else {
-        client.pay_all(&options).await?
+        client.pay_all(&PaymentOptions::default()).await?
     };
     let payments = Payment::all(&client, &batch.done).await?;
-    let mut value = document("payments", &Vec::from_iter(payments.iter().map(payment)));
+    let marked = |paid: &Payment| {
+        let mut value = payment(paid);
+        value["replayed"] = earlier.contains(&paid.details).into();
+        value
+    };
+    let mut value = document("payments", &Vec::from_iter(payments.iter().map(marked)));
+    for RemittanceDetails { remittance, .. } in &earlier {
+        me.output.warning(&format!(
+            "payment {} was recorded under this reference by an earlier run. Transfer it only if that run has not",
+            remittance.id
+        ));
+    }
     if step.dry_run {
         value["dryRun"] = true.into();
         me.output.text("Dry run: nothing is paid.");
@@ -85,20 +101,10 @@ pub(super) struct Payment {
 }
 
 impl Payment {
-    /// A bank transfer is in the plan's billing currency. The remittance itself can name only USD or EUR.
     pub(super) async fn all(client: &Client, all: &[RemittanceDetails]) -> Outcome<Vec<Self>> {
         let mut payments = Vec::new();
         for details in all.iter().cloned() {
-            let stated = details.remittance.currency;
-            let billed = if stated.is_on_ledger() {
-                None
-            } else {
-                client.currency_of(&details.plan).await?
-            };
-            payments.push(Self {
-                details,
-                currency: billed.map_or_else(|| stated.as_str().to_owned(), |it| it.code),
-            });
+            payments.push(Self { currency: client.paid_in(&details).await?, details });
         }
         Ok(payments)
     }

@@ -23,6 +23,19 @@ use crate::output::Output;
 use crate::state::read_file;
 
 const BASIS_POINTS_PER_PERCENT: u32 = 100;
+/// The options that only a computed plan can apply.
+const RULE_OPTIONS: [&str; 10] = [
+    "benefits",
+    "share",
+    "deductible",
+    "out_of_pocket_max",
+    "out_of_network_share",
+    "fee_schedule",
+    "unscheduled",
+    "exclude_diagnosis",
+    "authorised",
+    "filing_days",
+];
 
 #[derive(Debug, Args)]
 pub(super) struct NewPlan {
@@ -31,6 +44,9 @@ pub(super) struct NewPlan {
     hospitals: Vec<String>,
     #[command(flatten)]
     design: Design,
+    /// Your own system decides the plan's claims, through `carecord insurer-api serve`. The plan then has no rules.
+    #[arg(long, conflicts_with_all = RULE_OPTIONS)]
+    external: bool,
     /// Extra endorser for a plan without a circle. Its peer sees the benefits and the blinded prices. Repeatable.
     #[arg(long, env = "CARECORD_WITNESS", value_delimiter = ',', value_name = "ORGANISATION")]
     witness: Vec<String>,
@@ -112,6 +128,10 @@ pub(super) struct Design {
 pub(super) async fn create(me: &Acting, step: NewPlan, found: Found) -> Outcome<()> {
     let mut design = step.design.read(me.output)?;
     (design.spec.hospitals, design.spec.no_circle) = (step.hospitals, step.no_circle);
+    if step.external {
+        design.external = true;
+        design.spec.terms.coinsurance_bps = 0;
+    }
     let client = Client::of(me).with_witnesses(&step.witness)?;
     let file = client.register(&design, &step.out, found).await?;
     let mut plans = file.plans().into_iter();

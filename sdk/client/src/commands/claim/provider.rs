@@ -124,7 +124,8 @@ impl Filing<'_> {
             let sent = match outage.clone() {
                 Some(failure) => Err(failure),
                 None => {
-                    self.client.file_annexed(self.patient, &submission, &annex, &self.options).await
+                    let content = (&submission, &annex, Some(&filed.as_sent()));
+                    self.client.file_whole(self.patient, content, &self.options).await
                 }
             };
             let number = submission.number;

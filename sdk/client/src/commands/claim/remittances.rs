@@ -80,14 +80,16 @@ async fn advice(
 
 async fn csv(client: &Connection, advices: &[RemittanceAdvice], by_line: bool) -> Outcome<String> {
     let (currency, mut itemised) = (only_currency(client)?, Vec::new());
-    if !by_line {
-        return Ok(spreadsheet::remittance(advices, &currency));
-    }
     for advice in advices {
-        itemised
-            .push((advice.clone(), client.remitted_services(&advice.details.remittance.id).await?));
+        let RemittanceDetails { remittance, plan, .. } = &advice.details;
+        let services =
+            if by_line { client.remitted_services(&remittance.id).await? } else { Vec::new() };
+        let stated = client.stated_claims(plan, &remittance.id).await?;
+        itemised.push((advice.clone(), services, stated));
     }
-    Ok(spreadsheet::service_lines(&itemised, &currency))
+    let write =
+        if by_line { spreadsheet::stated_service_lines } else { spreadsheet::stated_remittance };
+    Ok(write(&itemised, &currency))
 }
 
 fn only_currency(client: &Connection) -> Outcome<Currency> {

@@ -75,7 +75,7 @@ pub(super) fn cell(value: Option<impl ToString>) -> String {
 }
 
 /// Labels and values in two columns. Absent values are skipped.
-pub(super) fn fields<const N: usize>(rows: [(&str, Option<String>); N]) -> String {
+pub(super) fn fields<'a>(rows: impl IntoIterator<Item = (&'a str, Option<String>)>) -> String {
     let rows = Vec::from_iter(rows.into_iter().filter_map(|(label, it)| Some((label, it?))));
     let width = rows.iter().map(|(label, _)| label.len()).max().unwrap_or_default();
     let lines = rows.iter().map(|(label, value)| format!("{label:width$}  {}", plain(value)));

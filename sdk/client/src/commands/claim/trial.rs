@@ -113,6 +113,7 @@ fn print(all: &[Decided], currency: &Currency, output: Output) {
             lines: &decision.lines,
             services,
             benefits: &decision.benefits,
+            stated: &[],
             currency,
             decided: true,
         };

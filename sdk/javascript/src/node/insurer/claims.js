@@ -39,11 +39,12 @@ export class Claims {
   /** Those that are decided and not settled, including overpaid ones. One with flags is paid once it is cleared. */
   unpaid = () => this.#queued("unsettled");
 
-  /** Opens the sealed claim, which stands in its patient's trail: days since 1970, codes, and charges in minor units. @param {Claim} claim */
-  async open(claim) {
-    const { from, until, lines } = await this.#atDesk(claim, (desk, now) => desk.open(now));
-    return { from, until, lines: lines.map(({ code, charge, units }) => ({ code, charge, units })) };
-  }
+  /**
+   * Opens the claim, which the member's audit log shows. Days count from 1970, and charges are in minor units.
+   * `services` has the modifiers and diagnoses, and `asSent` the hospital's own claim, unless its client is older than 0.5.0.
+   * @param {Claim} claim
+   */
+  open = (claim) => this.#atDesk(claim, (desk, now) => desk.openWhole(now));
 
   /** Who pays what, as it is decided or would be now; no decision is sent. @param {Claim} claim */
   propose = (claim) => this.#atDesk(claim, (desk, now) => desk.propose(now));

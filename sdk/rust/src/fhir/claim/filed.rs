@@ -21,8 +21,8 @@ const NO_PAYMENT: &str = "asks for no payment, by its status, its use or its ins
 
 /// A claim as it stands in a file.
 pub struct Filed<'a> {
-    document: &'a Document,
-    resource: Resource<'a>,
+    pub(super) document: &'a Document,
+    pub(super) resource: Resource<'a>,
     whose: Result<Whose, Refusal>,
     /// Where another one with its id stands.
     twin: Option<usize>,
@@ -206,6 +206,22 @@ impl<'a> Filed<'a> {
 
     /// The services in it that need prior authorisation, with their dates and units.
     pub fn requested_services(&self, tariff: &Tariff) -> Result<Vec<RequestedService>, Refusal> {
+        self.requested(tariff, false)
+    }
+
+    /// All of its services, for an external plan: only the insurer's own system knows which need prior authorisation.
+    pub fn all_requested_services(
+        &self,
+        tariff: &Tariff,
+    ) -> Result<Vec<RequestedService>, Refusal> {
+        self.requested(tariff, true)
+    }
+
+    fn requested(
+        &self,
+        tariff: &Tariff,
+        is_external: bool,
+    ) -> Result<Vec<RequestedService>, Refusal> {
         let claim = self.element()?;
         if let Intent::Skip(why) = self.intent()? {
             return Err(claim.refuse(format_args!("requests nothing: {why}")));
@@ -214,7 +230,7 @@ impl<'a> Filed<'a> {
             return Err(claim.refuse("replaces or voids a request: withdraw that authorisation, and send a request without `related`"));
         }
         unsupported::check(&claim, tariff, false)?;
-        lines::requested(&claim, tariff)
+        lines::requested(&claim, tariff, is_external)
     }
 
     /// Like [`Self::intent`], for programs that cannot void a claim.
@@ -272,7 +288,7 @@ impl<'a> Filed<'a> {
 
     /// The codes in it that the plan pays only if they were authorised.
     pub fn to_authorise(&self, tariff: &Tariff) -> Result<Vec<String>, Refusal> {
-        let items = items::ruled_by_item(&self.element()?, tariff)?;
+        let items = items::ruled_by_item(&self.element()?, tariff, false)?;
         let ruled = items.into_iter().flat_map(|(_, ruled)| ruled).map(|(code, _)| code);
         Ok(codes::distinct(ruled.filter(|code| tariff.needs_authorisation(code))))
     }

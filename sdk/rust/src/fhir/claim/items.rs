@@ -98,11 +98,21 @@ fn is_total(item: &Element<'_>) -> bool {
 pub(super) fn ruled_by_item<'a>(
     claim: &Element<'a>,
     tariff: &Tariff,
+    is_external: bool,
 ) -> Result<ByItem<'a, (String, Element<'a>)>, Refusal> {
-    Ok(items(claim, tariff)?
-        .iter()
-        .map(|it| (it.element.clone(), it.counted(&it.element)))
-        .collect())
+    let mut items = items(claim, tariff)?;
+    if is_external {
+        rule_all(&mut items);
+    }
+    Ok(items.iter().map(|it| (it.element.clone(), it.counted(&it.element))).collect())
+}
+
+/// An external plan's rules are unknown here, so each service counts under its first code.
+fn rule_all(items: &mut [Item<'_>]) {
+    for item in items {
+        item.ruled = codes::of_line(&item.codes, Vec::new()).into_iter().take(1).collect();
+        rule_all(&mut item.details);
+    }
 }
 
 fn items<'a>(claim: &Element<'a>, tariff: &Tariff) -> Result<Vec<Item<'a>>, Refusal> {

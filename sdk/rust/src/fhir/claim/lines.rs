@@ -57,10 +57,13 @@ pub(super) fn with_items<'a>(
 pub(super) fn requested(
     claim: &Element<'_>,
     tariff: &Tariff,
+    is_external: bool,
 ) -> Result<Vec<RequestedService>, Refusal> {
     let mut all: Vec<RequestedService> = Vec::new();
-    for (item, ruled) in items::ruled_by_item(claim, tariff)? {
-        for (code, counted) in ruled.into_iter().filter(|(it, _)| tariff.needs_authorisation(it)) {
+    for (item, ruled) in items::ruled_by_item(claim, tariff, is_external)? {
+        for (code, counted) in
+            ruled.into_iter().filter(|(it, _)| is_external || tariff.needs_authorisation(it))
+        {
             let (from, until) = days::requested(claim, &item)?;
             let same =
                 all.iter().position(|it| (&it.code, it.from, it.until) == (&code, from, until));

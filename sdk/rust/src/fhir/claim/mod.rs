@@ -8,6 +8,7 @@
 //! `docs/reference/claim-files.md` has the rules.
 
 mod annex;
+mod as_sent;
 mod billing;
 mod codes;
 mod correction;
@@ -30,6 +31,7 @@ mod tariff;
 mod unsupported;
 mod whose;
 
+pub use as_sent::AsSent;
 pub use billing::{Billing, Claim, Item, Paid, billing};
 pub use field::Refusal;
 pub use filed::{CLAIM_TYPES, Filed, Use, filed, select_insurer};

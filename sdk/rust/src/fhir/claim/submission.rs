@@ -118,6 +118,14 @@ pub(super) fn content_number(services: &[ServiceLine]) -> String {
     format!("sha256:{}", hex::encode(&carecord_proto::hash::sha256(&[content.as_bytes()])[..16]))
 }
 
+impl ServiceLine {
+    /// As billers write it, such as `27447-LT`.
+    pub fn as_billed(&self) -> String {
+        let codes = self.codes.iter().take(1).chain(&self.modifiers);
+        Vec::from_iter(codes.filter_map(|code| code.rsplit('|').next())).join("-")
+    }
+}
+
 impl Submission {
     /// The services without their own dates and modifiers.
     pub fn invoice(&self) -> Invoice {

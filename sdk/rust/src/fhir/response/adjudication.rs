@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use carecord_health::claims::api::{ExplainedLine, LineReason};
+use carecord_health::claims::api::{ExplainedLine, LineAdjustment, LineReason, StatedLine};
 use serde_json::{Value, json};
 
 use super::Report;
@@ -14,6 +14,8 @@ const CARIN: &str = "http://hl7.org/fhir/us/carin-bb/CodeSystem/C4BBAdjudication
 const CARIN_KINDS: &str =
     "http://hl7.org/fhir/us/carin-bb/CodeSystem/C4BBAdjudicationDiscriminator";
 const CARC: &str = "https://x12.org/codes/claim-adjustment-reason-codes";
+const GROUPS: &str = "https://x12.org/codes/claim-adjustment-group-codes";
+const RARC: &str = "https://x12.org/codes/remittance-advice-remark-codes";
 const REASONS: &str = "urn:carecord:claim-reason";
 
 /// System, code and amount.
@@ -47,6 +49,23 @@ pub(super) fn of_lines(report: &Report<'_>, lines: &[ExplainedLine]) -> Vec<Valu
     let mut entries = amounts(report, lines);
     let all = BTreeSet::from_iter(lines.iter().flat_map(|it| it.reasons.iter().copied()));
     entries.extend(all.into_iter().filter(|it| *it != LineReason::Covered).map(reason));
+    entries
+}
+
+/// One entry for each adjustment and each remark code.
+pub(super) fn stated(report: &Report<'_>, line: &StatedLine) -> Vec<Value> {
+    let mut entries = Vec::new();
+    for LineAdjustment { group, reason, amount } in &line.adjustments {
+        entries.push(json!({
+            "category": concept(GROUPS, group.as_str()),
+            "reason": concept(CARC, reason),
+            "amount": money(*amount, report.currency),
+        }));
+    }
+    for remark in &line.remarks {
+        let category = concept(CARIN_KINDS, "adjustmentreason");
+        entries.push(json!({"category": category, "reason": concept(RARC, remark)}));
+    }
     entries
 }
 

@@ -1,6 +1,6 @@
 //! The items of a response. Lines that come from one item of the claim are reported as one item.
 
-use carecord_health::claims::api::ExplainedLine;
+use carecord_health::claims::api::{ExplainedLine, StatedLine};
 use serde_json::{Value, json};
 
 use super::json::{coded, merged, money, unknown};
@@ -38,6 +38,26 @@ pub(super) fn of_explanation(report: &Report<'_>) -> Vec<Value> {
         )
     };
     report.explanation.lines.chunk_by(is_same_item).map(item).collect()
+}
+
+/// Puts the insurer's own reasons in the place of each item's, if it has stated them.
+pub(super) fn restated(
+    report: &Report<'_>,
+    mut items: Vec<Value>,
+    stated: &[StatedLine],
+) -> Vec<Value> {
+    if stated.len() != report.explanation.lines.len() {
+        return items;
+    }
+    let mut remaining = stated.iter();
+    for (item, lines) in items.iter_mut().zip(report.explanation.lines.chunk_by(is_same_item)) {
+        let mut entries = adjudication::amounts(report, lines);
+        for line in remaining.by_ref().take(lines.len()) {
+            entries.extend(adjudication::stated(report, line));
+        }
+        item["adjudication"] = entries.into();
+    }
+    items
 }
 
 pub(super) fn diagnoses(report: &Report<'_>) -> Vec<Value> {

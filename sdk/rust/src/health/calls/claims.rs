@@ -261,10 +261,10 @@ pub fn carried(enrolment_id: &model::ids::Id) -> Call<model::claims::Carried> {
     Call::evaluate("claims:Carried", vec![encode(enrolment_id)])
 }
 
-/// Refuses a plan's code that no claim can have.
+/// Refuses a plan's code that no claim can have, or a schedule that no claim could be filed under.
 ///
 /// Roles: `insurer`.
-/// Transient fields: `codes`.
+/// Transient fields: `codes`, `schedule`.
 /// The call evaluates `claims:CheckCodes`.
 pub fn check_codes() -> Call<()> {
     Call::evaluate("claims:CheckCodes", vec![])
@@ -429,6 +429,7 @@ pub fn adopt(claim_id: &model::ids::Id) -> Call<model::claims::api::ClaimEntry> 
 /// Requests prior authorisation for a period and a number of units.
 ///
 /// Roles: `practitioner`.
+/// Transient fields: `code`.
 /// The call submits `claims:RequestAuthorisation`.
 pub fn request_authorisation(request: &model::claims::api::AuthorisationRequest) -> Call<model::claims::api::AuthorisationDetails> {
     Call::submit("claims:RequestAuthorisation", vec![encode(request)])
@@ -462,7 +463,7 @@ pub fn authorisations(patient_id: &model::ids::Id, after: &str, limit: u32) -> C
 /// Returns what File would do, before the claim's record is stored.
 ///
 /// Roles: `practitioner`.
-/// Transient fields: `keys`, `filing`, `claim`, `schedule`, `annex`.
+/// Transient fields: `keys`, `filing`, `claim`, `schedule`, `annex`, `original`.
 /// The call evaluates `claims:CheckFiling`.
 pub fn check_filing(claim: &model::claims::api::NewFiling) -> Call<model::claims::api::FilingCheck> {
     Call::evaluate("claims:CheckFiling", vec![encode(claim)])
@@ -471,7 +472,7 @@ pub fn check_filing(claim: &model::claims::api::NewFiling) -> Call<model::claims
 /// Files, replaces or voids a claim by the provider's claim number.
 ///
 /// Roles: `practitioner`.
-/// Transient fields: `keys`, `filing`, `claim`, `schedule`, `annex`.
+/// Transient fields: `keys`, `filing`, `claim`, `schedule`, `annex`, `original`.
 /// The call submits `claims:File`.
 pub fn file(claim: &model::claims::api::NewFiling) -> Call<model::claims::api::FilingResult> {
     Call::submit("claims:File", vec![encode(claim)])
@@ -480,7 +481,7 @@ pub fn file(claim: &model::claims::api::NewFiling) -> Call<model::claims::api::F
 /// Returns the decision that Decide would make.
 ///
 /// Roles: `insurer`.
-/// Transient fields: `keys`, `elsewhere`, `services`, `relatives`.
+/// Transient fields: `keys`, `elsewhere`, `services`, `relatives`, `modifiers`.
 /// The call evaluates `claims:Preview`.
 pub fn preview(claim_id: &model::ids::Id) -> Call<model::claims::api::ClaimExplanation> {
     Call::evaluate("claims:Preview", vec![encode(claim_id)])
@@ -489,7 +490,7 @@ pub fn preview(claim_id: &model::ids::Id) -> Call<model::claims::api::ClaimExpla
 /// Decides a claim from the member's account.
 ///
 /// Roles: `insurer`.
-/// Transient fields: `keys`, `elsewhere`, `services`, `relatives`.
+/// Transient fields: `keys`, `elsewhere`, `services`, `relatives`, `modifiers`.
 /// The call submits `claims:Decide`.
 pub fn decide(claim_id: &model::ids::Id, confirms: Option<&model::ids::Id>) -> Call<model::claims::api::ClaimEntry> {
     Call::submit("claims:Decide", vec![encode(claim_id), encode(confirms)])
@@ -665,4 +666,122 @@ pub fn record_refund(refund: &model::claims::api::OverpaymentRefund) -> Call<mod
 /// The call evaluates `claims:InstalmentCredit`.
 pub fn instalment_credit(plan_id: &model::ids::Id) -> Call<model::claims::api::InstalmentCredit> {
     Call::evaluate("claims:InstalmentCredit", vec![encode(plan_id)])
+}
+
+/// Registers a plan whose claims the insurer's own system decides.
+///
+/// Roles: `insurer`.
+/// The call submits `claims:RegisterExternalPlan`.
+pub fn register_external_plan(plan: &model::claims::NewPlan, options: &model::claims::api::PlanOptions) -> Call<model::claims::Plan> {
+    Call::submit("claims:RegisterExternalPlan", vec![encode(plan), encode(options)])
+}
+
+/// Records the insurer's own decision on a claim of an external plan.
+///
+/// Roles: `insurer`.
+/// Transient fields: `keys`, `decision`.
+/// The call submits `claims:StateDecision`.
+pub fn state_decision(claim_id: &model::ids::Id, version: u32, round: u32) -> Call<model::claims::api::ClaimEntry> {
+    Call::submit("claims:StateDecision", vec![encode(claim_id), encode(version), encode(round)])
+}
+
+/// Returns a claim's member number, first insurer's result and stated adjustments.
+///
+/// Roles: `patient`, `practitioner`, `insurer`.
+/// Transient fields: `keys`.
+/// The call evaluates `claims:ClaimFacts`.
+pub fn claim_facts(claim_id: &model::ids::Id) -> Call<model::claims::api::ClaimFacts> {
+    Call::evaluate("claims:ClaimFacts", vec![encode(claim_id)])
+}
+
+/// Returns the stated decisions behind a remittance.
+///
+/// Roles: `patient`, `practitioner`, `insurer`.
+/// Transient fields: `keys`.
+/// The call evaluates `claims:RemittedDecisions`.
+pub fn remitted_decisions(remittance_id: &model::ids::Id) -> Call<Vec<model::claims::api::RemittedDecision>> {
+    Call::evaluate("claims:RemittedDecisions", vec![encode(remittance_id)])
+}
+
+/// Records a member's benefits under an external plan.
+///
+/// Roles: `insurer`.
+/// Transient fields: `keys`, `statement`.
+/// The call submits `claims:StateBenefits`.
+pub fn state_benefits(plan_id: &model::ids::Id, patient_id: &model::ids::Id, as_of: i64) -> Call<()> {
+    Call::submit("claims:StateBenefits", vec![encode(plan_id), encode(patient_id), encode(as_of)])
+}
+
+/// Returns a member's copays, and whether they have consented to claims.
+///
+/// Roles: `patient`, `practitioner`, `insurer`.
+/// Transient fields: `keys`, `schedule`, `service`.
+/// The call evaluates `claims:DeskBenefits`.
+pub fn desk_benefits(plan_id: &model::ids::Id, patient_id: &model::ids::Id, day: i64) -> Call<model::claims::api::DeskBenefits> {
+    Call::evaluate("claims:DeskBenefits", vec![encode(plan_id), encode(patient_id), encode(day)])
+}
+
+/// Lists the unanswered requests for prior authorisation under external plans.
+///
+/// Roles: `insurer`.
+/// The call evaluates `claims:OpenAuthorisations`.
+pub fn open_authorisations(after: &str, limit: u32) -> Call<model::page::Page<model::claims::api::OpenAuthorisation>> {
+    Call::evaluate("claims:OpenAuthorisations", vec![encode(after), encode(limit)])
+}
+
+/// Sets all of a member's periods of cover under a plan.
+///
+/// Roles: `insurer`.
+/// The call submits `claims:SetPeriods`.
+pub fn set_periods(cover: &model::claims::api::CoverPeriods) -> Call<bool> {
+    Call::submit("claims:SetPeriods", vec![encode(cover)])
+}
+
+/// Tells the insurer which insurance card a patient has shown.
+///
+/// Roles: `practitioner`.
+/// The call submits `claims:PresentCard`.
+pub fn present_card(plan_id: &model::ids::Id, patient_id: &model::ids::Id, sealed: &str) -> Call<()> {
+    Call::submit("claims:PresentCard", vec![encode(plan_id), encode(patient_id), encode(sealed)])
+}
+
+/// Lists the insurance cards that are not matched yet.
+///
+/// Roles: `insurer`.
+/// The call evaluates `claims:PresentedCards`.
+pub fn presented_cards(after: &str, limit: u32) -> Call<model::page::Page<model::claims::api::PresentedCard>> {
+    Call::evaluate("claims:PresentedCards", vec![encode(after), encode(limit)])
+}
+
+/// Takes an insurance card off that list.
+///
+/// Roles: `insurer`.
+/// The call submits `claims:RemoveCard`.
+pub fn remove_card(card: &model::claims::api::PresentedCard) -> Call<()> {
+    Call::submit("claims:RemoveCard", vec![encode(card)])
+}
+
+/// Pays like Pay, and lists a bank payment until it is marked as sent.
+///
+/// Roles: `insurer`.
+/// Transient fields: `keys`.
+/// The call submits `claims:RecordPayment`.
+pub fn record_payment(payment: &model::claims::api::ClaimPayment) -> Call<model::claims::api::RemittanceDetails> {
+    Call::submit("claims:RecordPayment", vec![encode(payment)])
+}
+
+/// Lists the recorded bank payments that are still to transfer.
+///
+/// Roles: `insurer`.
+/// The call evaluates `claims:UnsentPayments`.
+pub fn unsent_payments(after: &str, limit: u32) -> Call<model::page::Page<model::claims::api::RemittanceDetails>> {
+    Call::evaluate("claims:UnsentPayments", vec![encode(after), encode(limit)])
+}
+
+/// Records that a payment has gone to the bank.
+///
+/// Roles: `insurer`.
+/// The call submits `claims:MarkPaymentSent`.
+pub fn mark_payment_sent(remittance_id: &model::ids::Id) -> Call<()> {
+    Call::submit("claims:MarkPaymentSent", vec![encode(remittance_id)])
 }

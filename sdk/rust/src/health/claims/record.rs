@@ -12,7 +12,7 @@ use super::bill::TRIES_MAX;
 use super::sealed::Sealed;
 use super::{Asked, Insurance, Lines};
 use crate::Error;
-use crate::fhir::claim::{Invoice, ServiceLine};
+use crate::fhir::claim::{AsSent, Invoice, ServiceLine};
 use crate::health::{Person, json};
 
 const DOMAIN: &str = "carecord-claim-record-v1";
@@ -64,6 +64,16 @@ impl RecordDetails {
             details.services = sealed.and_then(Sealed::services).map_err(malformed)?;
         }
         Ok(details)
+    }
+}
+
+impl ClaimRecord {
+    /// Adds the claim's own text.
+    #[must_use]
+    pub fn with_text(mut self, as_sent: &AsSent) -> Self {
+        assert_eq!(self.text.pop(), Some('}'), "a record is a JSON object");
+        self.text.push_str(&format!(r#","asSent":{}}}"#, json(as_sent)));
+        self
     }
 }
 

@@ -9,9 +9,9 @@ use carecord_health::model::Record;
 use carecord_health::vocabulary::Purpose;
 use serde::{Deserialize, Serialize};
 
-use super::{Asked, Insurance, Lines};
+use super::{Asked, Insurance, Lines, RecordDetails};
 use crate::Error;
-use crate::fhir::claim::{Claim as FhirClaim, Invoice, ServiceLine};
+use crate::fhir::claim::{AsSent, Claim as FhirClaim, Invoice, ServiceLine};
 use crate::health::{Person, json, random_id};
 
 /// A claim as its insurer reads it.
@@ -23,6 +23,24 @@ pub struct OpenedBill {
     pub codes: Vec<String>,
     /// The authorised services to which the hospital refers.
     pub services: Vec<AuthorisedService>,
+}
+
+/// All that a claim's record has.
+#[derive(Clone)]
+#[non_exhaustive]
+pub struct WholeClaim {
+    /// The codes and charges, which are checked against the ledger.
+    pub bill: OpenedBill,
+    /// The services with their dates, modifiers and diagnoses.
+    pub details: RecordDetails,
+    /// Absent in a record of 0.4.0 or earlier.
+    pub as_sent: Option<AsSent>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct OwnText {
+    as_sent: Option<AsSent>,
 }
 
 /// What is sealed: the codes in the clear, and the lines as the ledger has the commitment of them.
@@ -111,6 +129,15 @@ impl Person {
         insurance: &Insurance,
         claim: &Claim,
     ) -> Result<OpenedBill, Error> {
+        Ok(self.open_whole(insurance, claim).await?.bill)
+    }
+
+    /// The same, with everything else that the hospital sent.
+    pub async fn open_whole(
+        &self,
+        insurance: &Insurance,
+        claim: &Claim,
+    ) -> Result<WholeClaim, Error> {
         let opened = self.open_record(&claim.record, Purpose::Payment).await?;
         let sealed: Sealed =
             serde_json::from_slice(&opened.content).map_err(|_| Error::Answer("a sealed claim"))?;
@@ -126,7 +153,14 @@ impl Person {
             );
         if same {
             let codes = sealed.items.into_iter().map(|(code, ..)| code).collect();
-            return Ok(OpenedBill { lines, codes, services: sealed.authorised });
+            let bill = OpenedBill { lines, codes, services: sealed.authorised };
+            let OwnText { as_sent } = serde_json::from_slice(&opened.content)
+                .map_err(|_| Error::Answer("a sealed claim"))?;
+            return Ok(WholeClaim {
+                bill,
+                details: RecordDetails::read(&opened.content)?,
+                as_sent,
+            });
         }
         Err(Error::Untrusted("the lines are not those of the sealed claim"))
     }
