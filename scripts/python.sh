@@ -20,6 +20,8 @@ case $1 in
     "$tools/ruff" format --no-cache --check sdk
     "$tools/ruff" check --no-cache sdk
     "$tools/mypy" --strict --cache-dir "$CARECORD_CACHE/mypy" sdk/python/carecord sdk/python/examples sdk/python/scripts
+    # This program imports code that its user generates.
+    "$tools/mypy" --strict --ignore-missing-imports --cache-dir "$CARECORD_CACHE/mypy" sdk/insurer-api/examples
     ;;
   test) with_package -m unittest discover --start-directory sdk/python/tests --pattern "${2##*/}" ;;
   run) with_package "${@:2}" ;;

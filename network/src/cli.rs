@@ -153,6 +153,8 @@ enum Command {
     Sync(Box<sync::SyncService>),
     /// Serve the records that you may read as a local FHIR R4 API.
     Fhir(carecord_systems::Fhir),
+    /// Serve claims, decisions, members and payments to an insurer's own systems, as gRPC and as JSON.
+    InsurerApi(carecord_insurer_api::InsurerApi),
     /// Package, install, approve, commit and call chaincode.
     #[command(subcommand)]
     Chaincode(chaincode::Chaincode),
@@ -393,6 +395,7 @@ fn dispatch(command: Command, output: Output) -> Outcome<()> {
                 Box::pin(enrolment::admit(session, by, channel))
             }))
         }
+        Command::InsurerApi(command) => in_runtime(command.run(output)),
         Command::Chaincode(command) => in_runtime(command.run(output)),
         Command::Private(command) => in_runtime(command.run(output)),
         Command::Tx(command) => in_runtime(command.run(output)),

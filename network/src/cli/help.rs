@@ -74,9 +74,9 @@ const TOPICS: [Topic; 5] = [
     },
     Topic {
         name: "systems",
-        heading: "Hospital systems",
-        summary: "EHR synchronisation, the FHIR API, cohort counts",
-        commands: &["sync", "fhir", "query"],
+        heading: "Your own systems",
+        summary: "EHR synchronisation, the FHIR and insurer APIs",
+        commands: &["sync", "fhir", "insurer-api", "query"],
     },
     Topic {
         name: "operate",

@@ -1,4 +1,4 @@
-// The five clients of `claims-clients`. Each decides a claim, and returns the decided lines as it shows them.
+// The clients of `claims-clients`. Each decides a claim, and returns the decided lines as it shows them.
 
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -7,6 +7,7 @@ import { portalClerk } from "../../../../portal/checks/claims-clerk.js";
 import { fileClaim, readPlans } from "../../../../sdk/javascript/src/claims/index.js";
 import { fromFolder } from "../../../../sdk/javascript/src/node/index.js";
 import { connect } from "../../../../sdk/javascript/src/node/insurer/index.js";
+import { Service } from "./insurer-api.js";
 import { CPT, dayOf, ICD } from "./support.js";
 
 /** @typedef {import("./support.js").Office} Office */
@@ -38,6 +39,25 @@ export const CLIENTS = {
       return claims.explanation(claim);
     };
     return { decide, file: fileWithJavaScript };
+  },
+  async service(office, plans) {
+    const service = await new Service(office, plans).start();
+    const decide = async ({ id }) => {
+      const { revision } = (await service.all("ListClaims", "claims", { waiting: true })).find(
+        (claim) => claim.id === id,
+      );
+      await service.call("DecideClaim", { idempotencyKey: `${id}/${revision}`, claimId: id, revision });
+      const { lines } = await service.call("GetClaim", { claimId: id });
+      const shown = ({ shares: { insurer, member, writtenOff, otherPayer }, reasons }) => ({
+        insurer: insurer.minorUnits,
+        patient: member.minorUnits,
+        writeOff: writtenOff.minorUnits,
+        otherPayer: otherPayer.minorUnits,
+        reasons,
+      });
+      return { lines: lines.map(shown) };
+    };
+    return { decide, close: service.kill };
   },
   async portal({ dir }, plans) {
     const clerk = await portalClerk(dir, CLERK);

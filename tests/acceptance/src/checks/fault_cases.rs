@@ -50,6 +50,7 @@ pub(super) const CHECKS: &[Check] = &[
     cases!("faults-pages", "portal", "faults/pages", 6),
     cases!("faults-portal", "portal", "faults/portal", 8),
     cases!("faults-benefits", "claims", "faults/benefits", 11),
+    cases!("faults-payers", "claims", "faults/payers", 8),
     cases!("faults-durability", "operations", "faults/durability", 12),
     cases!("faults-uptime", "operations", "faults/uptime", 6),
     cases!("faults-host", "operations", "faults/host", 3),
