@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 
 use crate::support::Running;
 
+mod desk;
 mod family;
 mod life_cycle;
 mod lists;

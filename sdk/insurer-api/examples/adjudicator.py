@@ -122,8 +122,15 @@ def transfer(bank: Path, payment: Any) -> None:
 
 
 def pay(insurer: Insurer, run: str, bank: str) -> None:
-    for unpaid in insurer.call("RecordPayments", idempotency_key=run).unpaid:
-        print(f"not paid: {unpaid.item}: {unpaid.error.message}", file=sys.stderr)
+    try:
+        for unpaid in insurer.call("RecordPayments", idempotency_key=run).unpaid:
+            print(f"not paid: {unpaid.item}: {unpaid.error.message}", file=sys.stderr)
+    finally:
+        # A hospital that is away must not hold up the others' money.
+        send_payments(insurer, bank)
+
+
+def send_payments(insurer: Insurer, bank: str) -> None:
     for page in insurer.pages("ListPayments", unsent=True):
         for payment in page.payments:
             transfer(Path(bank), payment)

@@ -59,13 +59,15 @@ impl Call<'_> {
         if day(&listed.member.birth_date, "birth_date")? != card.born {
             return Ok(());
         }
-        match self.bring_to_ledger(&listed, Some(&card.presented.patient)).await {
+        let patient = &card.presented.patient;
+        match self.admit(listed, patient).await {
             Err(failure) if is_refusal(&failure) => {
+                let cause = failure.in_one_line();
                 self.service
                     .output
-                    .warning(&format!("an insurance card is refused: {}", failure.in_one_line()));
+                    .warning(&format!("the card of patient {patient} is refused: {cause}"));
             }
-            enrolled => drop(enrolled?),
+            admitted => admitted?,
         }
         self.clerk.client().remove_card(card).await
     }

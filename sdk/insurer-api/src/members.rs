@@ -42,6 +42,9 @@ pub(crate) struct Listed {
     /// When it was set, seconds since 1970.
     #[prost(int64, tag = "2")]
     set_at: i64,
+    /// Whether all of it has reached an account. From then on the ledger has the present cover, which a clerk can change too.
+    #[prost(bool, tag = "3")]
+    is_on_ledger: bool,
 }
 
 /// A member in the ledger's terms.
@@ -93,13 +96,14 @@ impl Call<'_> {
         let member = request.member.clone().ok_or_else(|| invalid("member is missing"))?;
         check_id(&member.member_id)?;
         day(&member.birth_date, "birth_date")?;
-        let mut listed = Listed { member, set_at: now_unix_s() };
+        let mut listed = Listed { member, set_at: now_unix_s(), is_on_ledger: false };
         // The name of an only plan is filled in, because the service may get a second one.
         for period in &mut listed.member.periods {
             period.plan = self.service.plans.named(&period.plan)?.name.clone();
         }
         let _lock = self.service.members.lock(&listed.member.member_id).await;
         let has_account = self.bring_to_ledger(&listed, None).await?;
+        listed.is_on_ledger = has_account;
         self.service.members.write(&listed).await?;
         self.service.members_changed.notify_one();
         Ok(api::SetMemberResponse { replayed: false, has_account })
@@ -111,11 +115,26 @@ impl Call<'_> {
     ) -> Outcome<api::GetMemberResponse> {
         check_id(&request.member_id)?;
         let listed = self.service.members.read(&request.member_id)?;
+        let periods = self.periods_on_ledger(&request.member_id).await?;
+        let has_account = periods.is_some();
+        if listed.is_none() && !has_account {
+            return Err(Failure::new(Code::Unknown, "no member has this id")
+                .hint("add them with SetMember"));
+        }
+        let mut member = listed.map(|listed| listed.member).unwrap_or_default();
+        member.member_id.clone_from(&request.member_id);
+        member.periods = periods.unwrap_or(member.periods);
+        member.periods.sort_by(|one, other| one.first_day.cmp(&other.first_day));
+        Ok(api::GetMemberResponse { member: Some(member), has_account })
+    }
+
+    /// Absent if the member has no account.
+    async fn periods_on_ledger(self, member_id: &str) -> Outcome<Option<Vec<Period>>> {
         let mut has_account = false;
         let mut periods = Vec::new();
         for plan in &self.service.plans.0 {
             let client = self.client_of(plan)?;
-            let Some(patient) = client.patients_numbered(&request.member_id).await?.pop() else {
+            let Some(patient) = client.patients_numbered(member_id).await?.pop() else {
                 continue;
             };
             has_account = true;
@@ -127,25 +146,22 @@ impl Call<'_> {
                 });
             }
         }
-        if listed.is_none() && !has_account {
-            return Err(Failure::new(Code::Unknown, "no member has this id")
-                .hint("add them with SetMember"));
+        Ok(has_account.then_some(periods))
+    }
+
+    /// Enrols a patient who has shown this member's card. A card never undoes a change that a clerk has made by command.
+    pub(crate) async fn admit(self, mut listed: Listed, patient: &Id) -> Outcome<()> {
+        if !listed.is_on_ledger {
+            listed.is_on_ledger = self.bring_to_ledger(&listed, Some(patient)).await?;
+            return self.service.members.write(&listed).await;
         }
-        let mut member = listed.map(|listed| listed.member).unwrap_or_default();
-        member.member_id.clone_from(&request.member_id);
-        if has_account {
-            member.periods = periods;
-        }
-        member.periods.sort_by(|one, other| one.first_day.cmp(&other.first_day));
-        Ok(api::GetMemberResponse { member: Some(member), has_account })
+        let present = self.periods_on_ledger(&listed.member.member_id).await?;
+        listed.member.periods = present.unwrap_or(listed.member.periods);
+        self.bring_to_ledger(&listed, Some(patient)).await.map(drop)
     }
 
     /// Gives each of the member's accounts, and `newcomer`, the listed cover. Returns whether there is any. It can be repeated.
-    pub(crate) async fn bring_to_ledger(
-        self,
-        listed: &Listed,
-        newcomer: Option<&Id>,
-    ) -> Outcome<bool> {
+    async fn bring_to_ledger(self, listed: &Listed, newcomer: Option<&Id>) -> Outcome<bool> {
         let cover = Cover::read(listed, &self.service.plans)?;
         let member_id = &listed.member.member_id;
         let mut patients = BTreeSet::from_iter(newcomer.cloned());
@@ -185,7 +201,7 @@ impl Call<'_> {
 }
 
 impl<'a> Cover<'a> {
-    fn read(Listed { member, set_at }: &Listed, plans: &'a Plans) -> Outcome<Self> {
+    fn read(Listed { member, set_at, .. }: &Listed, plans: &'a Plans) -> Outcome<Self> {
         if member.periods.len() > PERIODS_MAX {
             return Err(too_large(format!("a member has at most {PERIODS_MAX} periods")));
         }

@@ -17,19 +17,15 @@ impl Call<'_> {
         self,
         request: &api::RecordPaymentsRequest,
     ) -> Outcome<api::RecordPaymentsResponse> {
-        let record = || self.clerk.client().record_payments(&request.idempotency_key);
-        let whole = self.clerk.retrying(|| async {
-            let run = record().await?;
-            match run.batch.failed.iter().find(|failed| errors::is_retryable(&failed.failure)) {
-                Some(failed) => Err(failed.failure.clone()),
-                None => Ok(run),
-            }
-        });
-        // A hospital that stays away must not keep the others' payments from the caller.
-        let PaymentRun { earlier, batch, .. } = match whole.await {
-            Err(failure) if errors::is_retryable(&failure) => record().await?,
-            run => run?,
-        };
+        let PaymentRun { earlier, batch, .. } =
+            self.clerk.client().record_payments(&request.idempotency_key).await?;
+        // An answer is final for its key, so a run that a repeat can complete has none yet.
+        if let Some(failed) =
+            batch.failed.iter().find(|failed| errors::is_retryable(&failed.failure))
+        {
+            let hint = "repeat the request with the same key. What it has recorded is on the unsent list already";
+            return Err(failed.failure.clone().hint(hint));
+        }
         let unpaid = |Failed { item, failure }: &Failed| Unpaid {
             item: item.clone(),
             error: Some(errors::message(failure)),

@@ -223,6 +223,36 @@ test("lines have their own dates and modifiers, and a second insurer pays the me
     await assert.rejects(file("4", one("y", 1, bad)), { class: "INVALID_ARGUMENT" });
 });
 
+test("a claim reaches the insurer whole, and is paid in its plan's own currency", async () => {
+  const member = await newPatient("swiss");
+  const file = `${net.root}/swiss.plan`;
+  await byClerk("plan", "--hospital", "HospitalA", "--currency", "CHF", "--share", "0", "--out", file);
+  const [paper] = readPlans(readFileSync(file, "utf8"));
+  const { claims, payments, members } = await connect({ network: net.dir, user: "insurer-clerk", plans: [file] });
+  await members.enrol(member.id, inDays(-1), inDays(30));
+  const items = [{ code: "s|knee", charge: 900, place: "24", modifiers: ["s|left"] }];
+  const { claim } = await fileClaim(doctor, paper, member.id, { day: DAY, items, providers: ["npi|1"] });
+  const { services, asSent } = await claims.open(claim);
+  assert.deepEqual([services[0].modifiers, asSent.claim], [["s|left"], { day: DAY, items, providers: ["npi|1"] }]);
+  await claims.decide(claim);
+  const [paid] = await payments.remit([await claims.clear(claim)], { idempotencyKey: "run", reference: "R1" });
+  assert.deepEqual([paid.currency, (await payments.advice(paid.id)).details.remittance.currency], ["CHF", "CHF"]);
+});
+
+test("a fee schedule may give only prices, and a modifier without one holds the claim", async () => {
+  const member = await newPatient("assisted");
+  const wish = { hospital: doctor.org, terms: TERMS, services: { "cpt|27447": { allowed: 2000 } } };
+  const paper = await makePlan(atPlan(clerk, commands), wish);
+  const desk = new Desk(clerk, paper);
+  await desk.members.enrol(member.id, inDays(-9), inDays(30));
+  for (const [ago, modifier] of ["cpt|LT", "cpt|80"].entries()) {
+    const items = [{ code: "cpt|27447", charge: 9000, modifiers: [modifier] }];
+    await fileClaim(doctor, paper, member.id, { day: inDays(-ago), items });
+  }
+  const { done, held } = await desk.decideAll();
+  assert.deepEqual([done.map((decided) => decided.totals.allowed), held.length], [[2000], 1]);
+});
+
 test("a batch reports each claim, whatever happened to the others", async () => {
   const { member, paper, desk, file } = await insured("batch", { deductible: 0 });
   const request = await askAuthorisation(doctor, paper, member.id, "s|asked", { units: 1 });

@@ -6,6 +6,7 @@ import subprocess
 import sys
 import threading
 import unittest
+from datetime import UTC, datetime
 from pathlib import Path
 
 from carecord import CarecordError, connect, start_network
@@ -54,6 +55,27 @@ class AfterTheFirstDecision(unittest.TestCase):
         self.assertEqual([claims.decide(it)["totals"]["insurer"] for it in claims.waiting()], [0])
         payments.remit(claims.unpaid(), idempotency_key="3")
         self.assertEqual([it["amount"] for it in payments.overpayments()], [38400])
+
+    def test_a_claim_arrives_whole_and_is_paid_in_its_own_currency(self) -> None:
+        plan, file = (str(Path(self.sample["network"]) / name) for name in ["swiss.json", "claim.json"])
+        clerk = ["--as", self.sample["user"]]
+        self.command("claim", "plan", "--hospital", "HospitalA", "--currency", "CHF", "--out", plan, *clerk)
+        self.command("identity", "register", "ursula", "--organisation", "HospitalA", "--role", "patient")
+        self.command("claim", "enroll", "ursula", "--back", "1", "--plan", plan, *clerk)
+        self.command("consent", "grant", "--to", "Insurer", "--purpose", "HPAYMT", "--as", "ursula")
+        service = {"coding": [{"system": "s", "code": "a"}]}
+        item = {"productOrService": service, "servicedDate": f"{datetime.now(UTC).date()}", "net": {"value": 9}}
+        sent = {"resourceType": "Claim", "id": "1", "provider": {"display": "Spital"}, "item": [item]}
+        Path(file).write_text(json.dumps(sent))
+        self.command("claim", "submit", file, "--patient", "ursula", "--plan", plan, "--as", "doctor-a")
+
+        insurer = connect(self.sample["network"], self.sample["user"], [plan])
+        (claim,) = insurer.claims.waiting()
+        self.assertEqual(insurer.claims.open(claim)["asSent"], {"format": "fhir", "claim": sent, "referenced": {}})
+        insurer.claims.decide(claim)
+        (paid,) = insurer.payments.pay([insurer.claims.clear(claim)], idempotency_key="1", reference="R1")["done"]
+        advised = insurer.payments.advice(paid["remittance"]["id"])["details"]
+        self.assertEqual([details["remittance"]["currency"] for details in [paid, advised]], ["CHF", "CHF"])
 
     def test_the_example_goes_on_after_a_claim_fails(self) -> None:
         network, plan = Path(self.sample["network"]), str(self.sample["plans"][0])

@@ -5,8 +5,11 @@ import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { promisify } from "node:util";
+import { browser, Stage } from "../../../portal/checks/stage.js";
+import { upload } from "../../../portal/checks/stories/cast.js";
 import { askAuthorisation, readPlans } from "../../../sdk/javascript/src/claims/index.js";
 import { fromFolder } from "../../../sdk/javascript/src/node/index.js";
+import { commands } from "../../../sdk/javascript/test/network.js";
 import { BORN, CLERK, day, Program, plan, Service } from "./claims/insurer-api.js";
 import { CPT, report, withOffice } from "./claims/support.js";
 
@@ -93,6 +96,9 @@ const STEPS = {
       `claim adjudicate ${service.options.slice(0, 2).join(" ")} --as ${CLERK}`,
     );
     assert.deepEqual([held.length, decisions.length], [1, 0]);
+    const elsewhere = await new Service(office, [await plan(office, "other")], "other-service").start();
+    const foreign = await elsewhere.post("DecideClaim", request).finally(elsewhere.kill);
+    assert.equal(foreign.status, 404);
     assert.deepEqual(await service.call("GetClaim", { claimId: id }), before);
   },
 
@@ -106,6 +112,31 @@ const STEPS = {
     }
     const log = await office.text("audit list --as ann");
     assert.ok(log.includes((await fromFolder(office.dir, CLERK)).id), "the member's log does not name the clerk");
+  },
+
+  async "so they do in the portal"({ office, planFile, id }) {
+    const launched = await browser();
+    try {
+      const stage = new Stage(commands(office.dir), launched);
+      const reasons = [
+        /Not owed by the patient: 70\.00.USD .*CO-45/,
+        /Owed by the patient: 70\.00.USD .*PR-96/,
+        /N130/,
+      ];
+      const copay = [/Office visit/, /Copay 25\.00.USD/];
+      const ann = await stage.visitor("ann");
+      await (await ann.go(`#/bill/${id}`)).sees(...reasons);
+      await (await ann.go("#/insurance")).sees(...copay);
+      const doctor = await stage.visitor("doctor-a");
+      await doctor.go(`#/billing/${(await fromFolder(office.dir, "ann")).id}`);
+      await doctor.page.getByText("Import a plan file").click();
+      await doctor.fill({ plan: upload(readFileSync(planFile)) });
+      await doctor.click("Import");
+      await doctor.sees(...copay);
+      await (await doctor.click("Claim A")).sees(...reasons);
+    } finally {
+      await launched.close();
+    }
   },
 
   async "a repeat is marked, and a reused key is refused"({ service, id }) {
@@ -152,6 +183,28 @@ const STEPS = {
     const csv = readFileSync(`${office.root}/lines.csv`, "utf8");
     for (const expected of [/,99214-25,/, /,reversal,A,/, /,PR,96,70\.00/, /,OA,23,600\.00/, /,15780,N130/])
       assert.match(csv, expected);
+  },
+
+  async "a payment run that a hospital's outage interrupts is finished under its key"({
+    office,
+    program,
+    service,
+    planFile,
+  }) {
+    await office.submit({ number: "C", items: [line("99213", 1, 15_000)] }, `--patient ann --plan ${planFile}`);
+    await program.run("decide");
+    await office.text("network down --node hospital-a");
+    const { status, retryable } = await service.post("RecordPayments", { idempotencyKey: "outage" });
+    await office.text("network up --detach");
+    assert.deepEqual([status, retryable], [503, true]);
+    await program.run("pay", "outage", program.bank);
+    assert.ok([...program.transfers().values()].includes(9_500));
+  },
+
+  async "a card does not undo a termination by command"({ office, desk, planFile }) {
+    await office.text(`claim terminate ann --last-day ${day(-1)} --plan ${planFile} --as ${CLERK}`);
+    const { eligibility } = await office.run(`claim eligibility ann --member-number M-1 --born ${BORN} ${desk}`);
+    assert.equal(eligibility.covered, false);
   },
 
   async "a member changes plans in one call"({ office, service, planFile }) {

@@ -86,7 +86,10 @@ pub(crate) fn answer(
     if answer.decision == Decision::Permit {
         (new.from, new.units) = (answer.from.or(old.from), answer.units.or(old.units));
         let usual = Some(calendar::day(context.now()) + DEFAULT_DAYS);
-        new.until = answer.until.or_else(|| usual.max(old.until).max(new.from));
+        // An insurer's own system approves the request as it has read it.
+        let is_external = keys::is_external(context, &old.plan)?;
+        let given = answer.until.or_else(|| old.until.filter(|_| is_external));
+        new.until = given.or_else(|| usual.max(old.until).max(new.from));
         check(&new, "/answer")?;
     }
     save(context, Some(&old), new)
@@ -148,7 +151,10 @@ pub(crate) fn list(
             return Ok(None);
         }
         let Authorisation { id, insurer, provider, .. } = &found.authorisation;
-        if let Some(account) = Account::try_open(context, insurer, &patient)? {
+        // Under an external plan, only the insurer's own system counts the units.
+        if !keys::is_external(context, &found.plan)?
+            && let Some(account) = Account::try_open(context, insurer, &patient)?
+        {
             found.used =
                 Some(account.get(context, &units_used(&account, provider, id))?.unwrap_or(0));
         }

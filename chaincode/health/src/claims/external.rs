@@ -110,8 +110,10 @@ fn check_paid_once(
         let others =
             possible_duplicates::certain(context, Stage::Decided, account, claim, line, providers)?;
         if let Some(other) = others.first() {
-            let reason = format!("the line's service is already accepted on claim {other}");
-            return Err(error::STATE.because(reason).at(format!("/decision/lines/{position}")));
+            let reason = format!(
+                "the line's service is already accepted on claim {other}, so it cannot be paid here"
+            );
+            return Err(codes::VALUE.because(reason).at(format!("/decision/lines/{position}")));
         }
     }
     Ok(())

@@ -37,6 +37,11 @@ pub(super) fn priced(
     const PAID_TWICE: &str =
         "with the first insurer's payment, the insurer's and the member's shares exceed the charge";
     let mut rest = details.other_payer.as_ref().map_or(0, |first| first.paid);
+    let pays = stated.lines.iter().any(|line| line.paid > 0);
+    if rest > 0 && pays && stated.lines.iter().all(|line| left_to_first_insurer(line) == 0) {
+        let reason = "a first insurer has paid, and no adjustment has reason 23 for its payment";
+        return Err(codes::VALUE.because(reason).at("/decision/lines"));
+    }
     let itemised = details.annex.iter().flat_map(|annex| &annex.lines);
     for (position, (line, more)) in lines.iter_mut().zip(itemised).enumerate() {
         let Some(first) = more.other_payer else { continue };

@@ -21,8 +21,6 @@ use crate::acting::Acting;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
-pub(super) const CLAIMS_MAY_EXIST: &str = "claims may already exist for the changed days. The next `carecord claim adjudicate` decides any affected claims again";
-
 /// A member's cover after a change.
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -228,10 +226,18 @@ impl Client {
             },
         };
         if result.review {
-            self.warn(CLAIMS_MAY_EXIST);
+            self.warn_of_claims(part);
         }
         self.note_in_plan_file(part, &result.enrolment, secret)?;
         Ok(result)
+    }
+
+    pub(super) fn warn_of_claims(&self, part: &Part) {
+        let step = match part.external {
+            true => "Reopen those that your own system must decide again",
+            false => "The next `carecord claim adjudicate` decides any affected claims again",
+        };
+        self.warn(format!("claims may already exist for the changed days. {step}"));
     }
 
     /// Outside a circle, cover can be set without an extra endorser, unless the plan's key must be added to an account.

@@ -60,7 +60,7 @@ impl Client {
         if is_next && self.stated_lines(located).await? == lines {
             return Ok(false);
         }
-        Err(failure.hint("read the claim again. If it still waits, decide it as it is now"))
+        Err(failure.hint("read the claim again. If it still waits, decide it as it is now. Otherwise reopen it first"))
     }
 
     /// The adjustments and remark codes of each line. Empty unless the claim's present decision was stated.

@@ -6,7 +6,7 @@ use carecord_sdk::health::calls::claims as calls;
 
 use super::accounts::Linked;
 use super::api::{CoverPeriod, CoverPeriods};
-use super::coverage::{CLAIMS_MAY_EXIST, commitment};
+use super::coverage::commitment;
 use super::{Client, Part, random_id};
 use crate::acting::Acting;
 use crate::codes::Code;
@@ -76,7 +76,7 @@ impl Client {
             let plan = part.plan.id.clone();
             let cover = CoverPeriods { id: random_id()?, plan, patient, secret, periods };
             if there.send(calls::set_periods(&cover)).await? {
-                self.warn(CLAIMS_MAY_EXIST);
+                self.warn_of_claims(part);
             }
         }
         Ok(())

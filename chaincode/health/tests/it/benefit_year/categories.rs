@@ -223,3 +223,17 @@ fn a_stay_needs_no_cover_on_its_day_of_discharge() {
         assert_eq!(first_reasons(&insured.process(&stay)), [expected]);
     }
 }
+
+#[test]
+fn one_benefit_maximum_spans_all_categories() {
+    let categories = ["crown", "filling"].map(|code| category(code, CostSharing::default())).into();
+    let limits = vec![YearlyLimit { of: Accumulator::Benefit, person: Some(1_000), family: None }];
+    let mut insured =
+        Insured::with_rules(&BenefitRules { categories, limits, ..BenefitRules::default() })
+            .unwrap();
+    let crown = insured.decided(&visit("crown", 700));
+    let filling = insured.process(&visit("filling", 700));
+    assert_eq!((filling.totals.insurer, filling.totals.patient), (300, 400));
+    insured.change("Void", &crown).unwrap();
+    assert_eq!(reopened(&mut insured), json!([filling.entry.claim.id]));
+}

@@ -125,6 +125,7 @@ fn nothing_is_paid_twice() {
         state(&mut insured, &second, (1, 0), &[line(40, &[("OA-23", 60)])]),
         "exceed the charge",
     );
+    refused(state(&mut insured, &second, (1, 0), &[line(30, &[("CO-45", 70)])]), "reason 23");
     state(&mut insured, &second, (1, 0), &[line(30, &[("OA-23", 70)])]).unwrap();
     let totals = insured.explain(&second).totals;
     assert_eq!((totals.other_payer, totals.allowed), (70, 100));
@@ -147,6 +148,22 @@ fn the_service_of_a_denied_claim_can_be_billed_again() {
     state(&mut insured, &again, (1, 0), &[line(100, &[])]).unwrap();
     insured.change("Reopen", &denied).unwrap();
     refused(state(&mut insured, &denied, (1, 1), &[line(100, &[])]), "already accepted");
+}
+
+#[test]
+fn an_approval_keeps_the_requests_last_day_and_counts_no_units() {
+    let mut insured = external();
+    let request = json!({"id": id(), "plan": insured.cover.plan.id, "patient": insured.member.id, "service": "a".repeat(64), "until": DAY + 3});
+    insured.by_doctor("RequestAuthorisation", json!([request])).unwrap();
+    insured
+        .by_clerk("AnswerAuthorisation", json!([{"id": request["id"], "decision": "permit"}]))
+        .unwrap();
+    let listed =
+        insured.keyed("Authorisations", json!([insured.member.id, "", 10]), json!({})).unwrap();
+    assert_eq!(
+        [&listed["items"][0]["until"], &listed["items"][0]["used"]],
+        [&json!(DAY + 3), &Value::Null]
+    );
 }
 
 #[test]

@@ -53,8 +53,11 @@ fn item(coded: &str, dollars: u32, mut more: Value) -> Value {
 
 #[test]
 fn a_price_applies_however_an_office_lists_it() {
-    let more = json!({"modifier": [concept("cpt|26")], "quantity": {"value": 0.5}});
-    let claim = json!({"item": [item("cpt|70552", 900, more)], "patientPaid": {"value": 5}});
+    let with_modifier = |modifier| {
+        let more = json!({"modifier": [concept(modifier)], "quantity": {"value": 0.5}});
+        json!({"item": [item("cpt|70552", 900, more)], "patientPaid": {"value": 5}})
+    };
+    let claim = with_modifier("cpt|26");
     for (prices, expected) in [
         ("Code Type,Code,Allowed\nHCPCS,70552,100.00", "4000/1000"),
         ("CPT Code;Allowed\n70551-70553;100,00", "4000/1000"),
@@ -75,7 +78,18 @@ fn a_price_applies_however_an_office_lists_it() {
             "72000/18000 line 1 has no price for its date and modifiers",
         ),
     ] {
-        assert_eq!(decide(None, prices, claim.clone()).unwrap(), expected, "{prices}");
+        let decided = decide(None, prices, claim.clone()).unwrap();
+        if prices.to_lowercase().contains(",mod,") {
+            assert_eq!(decided, expected, "{prices}");
+        } else {
+            let held = "line 1 has a modifier that changes the payment, and the price list has no price for it";
+            assert_eq!(decided, format!("{expected} {held}"), "{prices}");
+            assert_eq!(
+                decide(None, prices, with_modifier("cpt|LT")).unwrap(),
+                expected,
+                "{prices}"
+            );
+        }
     }
     for prices in [
         "cpt,fee\n840,1.00",

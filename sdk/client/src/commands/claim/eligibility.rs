@@ -16,13 +16,13 @@ use super::options::{Connection, OptionalPlans, day, today};
 use super::report::{document, fields, money, percent, period, plain};
 use crate::clock::moment;
 use crate::commands::acting::Acting;
-use crate::error::Outcome;
+use crate::error::{Missing, Outcome};
 use crate::output::table;
 
 const UNKNOWN: &str = "unknown: give --plan, or wait until the insurer has imported the decisions of an earlier version";
 const NO_COPAYS: &str = "Copays are not shown. They need --plan, and a peer of 0.5.0 or later.";
 const NOT_STATED: &str = "The insurer's own system decides this plan. It has stated no copays for this year, or --plan is needed to read them.";
-const NOT_MATCHED: &str = "the insurer has not confirmed this card for that day. Check the number and the date of birth, or ask again later";
+const NOT_MATCHED: &str = "this card has given no cover for that day yet. The insurer may not have answered, the cover may have ended, or the number or the date of birth may be wrong. Ask again later, or ask the insurer";
 /// An insurer's service matches a card at once. One that imports member lists does so at its next import.
 const CARD_PATIENCE: Duration = Duration::from_secs(10);
 const NOT_COVERED: &str = "all of it: not covered";
@@ -78,7 +78,11 @@ pub(super) async fn show(me: &Acting, step: Eligibility) -> Outcome<()> {
 }
 
 async fn is_covered(client: &Connection, patient: &Id, day: i64) -> Outcome<bool> {
-    Ok(client.eligibility(patient, day).await?.iter().any(|benefits| benefits.covered))
+    match client.eligibility(patient, day).await {
+        // Presenting the card then names the cause, such as a missing consent.
+        Err(failure) if failure.specific_code() == Some(Missing::Enrolment.code()) => Ok(false),
+        all => Ok(all?.iter().any(|benefits| benefits.covered)),
+    }
 }
 
 /// The insurer states an external plan's benefits after it has set the cover.

@@ -64,6 +64,8 @@ impl Lines<'_> {
             let name = category.as_deref().unwrap_or_default();
             text.push(format!("Line {}: {name}", line.sequence));
             if let Some(stated) = self.stated.get(position) {
+                let is_denied = line.reasons.contains(&LineReason::Denied);
+                text.extend(is_denied.then(|| "  The insurer has denied this line.".to_owned()));
                 text.extend(self.stated_reasons(stated));
                 continue;
             }

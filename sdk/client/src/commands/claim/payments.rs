@@ -67,21 +67,19 @@ pub(super) async fn remit(me: &Acting, step: Remit) -> Outcome<()> {
     } else if let Some(reference) = &step.reference {
         let run = client.pay_under(reference).await?;
         earlier = run.earlier;
-        Batch { done: [earlier.clone(), run.batch.done].concat(), ..run.batch }
+        run.batch
     } else {
         client.pay_all(&PaymentOptions::default()).await?
     };
     let payments = Payment::all(&client, &batch.done).await?;
-    let marked = |paid: &Payment| {
-        let mut value = payment(paid);
-        value["replayed"] = earlier.contains(&paid.details).into();
-        value
-    };
-    let mut value = document("payments", &Vec::from_iter(payments.iter().map(marked)));
-    for RemittanceDetails { remittance, .. } in &earlier {
+    let mut value = document("payments", &Vec::from_iter(payments.iter().map(payment)));
+    // They stay apart, because a script that reuses its reference transfers all of `payments`.
+    let earlier = Payment::all(&client, &earlier).await?;
+    value["recordedEarlier"] = earlier.iter().map(payment).collect();
+    if !earlier.is_empty() {
         me.output.warning(&format!(
-            "payment {} was recorded under this reference by an earlier run. Transfer it only if that run has not",
-            remittance.id
+            "an earlier run has recorded these payments under this reference. Transfer them if that run has not:\n{}",
+            payments_table(me, &earlier)
         ));
     }
     if step.dry_run {

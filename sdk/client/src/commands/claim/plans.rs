@@ -10,6 +10,7 @@ use carecord_health::vocabulary::Unscheduled;
 use carecord_sdk::fhir::amount::Currency as Billed;
 use carecord_sdk::spreadsheet::{self, Fee};
 use clap::Args;
+use serde_json::json;
 
 use super::members::read_sheet;
 use super::options::{OnePlan, day};
@@ -135,7 +136,13 @@ pub(super) async fn create(me: &Acting, step: NewPlan, found: Found) -> Outcome<
     let client = Client::of(me).with_witnesses(&step.witness)?;
     let file = client.register(&design, &step.out, found).await?;
     let mut plans = file.plans().into_iter();
-    me.show("plan", &plans.next());
+    let mut shown = json!(plans.next());
+    // The ledger's terms say EUR for every bank currency but USD, and an external plan's mean nothing else.
+    shown["terms"]["currency"] = file.paid_in().into();
+    if step.external {
+        shown["terms"] = json!({"currency": file.paid_in(), "external": true});
+    }
+    me.show("plan", &shown);
     if design.holds_unpriced {
         me.note("a claim with a service that has no price is held. `terms.unscheduled` applies once a clerk releases it");
     }

@@ -13,7 +13,7 @@ use clap::Args;
 use serde::Serialize;
 
 use super::options::{OnePlan, OptionalPlans};
-use super::report::{document, plain, print};
+use super::report::{document, plain};
 use super::tray::{Selection, Tray};
 use crate::claims::{Client, FilingOptions, Located, RequestFile};
 use crate::codes::Code;
@@ -169,10 +169,12 @@ pub(super) async fn appeal(me: &Acting, step: Appeal) -> Outcome<()> {
         Some(path) => appeal_corrected(me, &client, claim.claim(), grounds, path).await?,
         None => client.appeal(&claim, grounds).await?,
     };
-    print(me, "claim", &appealed, || format!("claim {} is appealed", appealed.id));
-    me.note(&format!(
-        "the hash of the grounds is that of {salt} and the file: send the insurer both"
-    ));
+    let mut value = document("claim", &appealed);
+    value["salt"] = salt.as_str().into();
+    me.output.result(&value, || {
+        let id = &appealed.id;
+        format!("claim {id} is appealed\nthe hash of the grounds is that of {salt} and the file: send the insurer both")
+    });
     Ok(())
 }
 
