@@ -1,5 +1,6 @@
 // Shows text, images and PDFs in the page. A file's kind is taken from its first bytes, never from what its sender claims.
 
+import { extensionOf, safeFileName } from "../../../sdk/javascript/src/formats/file-names.js";
 import { h } from "./dom.js";
 import { actions, download, faint } from "./parts.js";
 import { hex } from "./sdk.js";
@@ -7,28 +8,27 @@ import { t } from "./texts.js";
 
 /** @import { Bytes } from "./sdk.js" */
 
-const KINDS = [
-  { begins: /^89504e47/, ending: "png", type: "image/png" },
-  { begins: /^ffd8ff/, ending: "jpg", type: "image/jpeg" },
-  { begins: /^52494646.{8}57454250/, ending: "webp", type: "image/webp" },
-  { begins: /^47494638/, ending: "gif", type: "image/gif" },
-  { begins: /^424d.{8}00000000/, ending: "bmp", type: "image/bmp" },
-  { begins: /^.{8}6674797061766966/, ending: "avif", type: "image/avif" },
-  { begins: /^.{8}66747970(686569|6d696631)/, ending: "heic", type: "image/heic", isRare: true },
-  { begins: /^(49492a00|4d4d002a)/, ending: "tiff", type: "image/tiff", isRare: true },
-  { begins: /^25504446/, ending: "pdf", type: "application/pdf" },
-];
-const LETTERS = [
-  { begins: /^\s*\{\\rtf/, ending: "rtf" },
-  { begins: /^\W*<(!doctype html|html|body|div|table|p)\b/i, ending: "html" },
-  { begins: /^\W*<(\?xml|ClinicalDocument)/, ending: "xml" },
-];
+/** What a page can show, by extension. Few browsers show the rare ones. @type {Record<string, { type: string, isRare?: true }>} */
+const KINDS = {
+  png: { type: "image/png" },
+  jpg: { type: "image/jpeg" },
+  webp: { type: "image/webp" },
+  gif: { type: "image/gif" },
+  bmp: { type: "image/bmp" },
+  avif: { type: "image/avif" },
+  heic: { type: "image/heic", isRare: true },
+  tiff: { type: "image/tiff", isRare: true },
+  pdf: { type: "application/pdf" },
+};
 
 /** The address of each file that is shown, to free its memory when its element has left the page. @type {Map<Element, string>} */
 const addresses = new Map();
 
 /** @param {Bytes} bytes */
-export const mediaKind = (bytes) => KINDS.find(({ begins }) => begins.test(hex(bytes.subarray(0, 12))));
+export function mediaKind(bytes) {
+  const ending = extensionOf(bytes);
+  return Object.hasOwn(KINDS, ending) ? { ending, ...KINDS[ending] } : undefined;
+}
 
 /** Whether several lines have columns that are made of spaces, tabs or bars. @param {string} paragraph */
 const hasColumns = (paragraph) => paragraph.split("\n").filter((it) => /\S( {3}| *\t|.\|)/.test(it.trim())).length > 1;
@@ -69,20 +69,13 @@ export function fileShown(bytes, title) {
   return [viewer(bytes, title), actions(h("button", { type: "button", click }, t("Download")))];
 }
 
-/** @param {Bytes} bytes @param {string} title */
-export const saveFile = (bytes, title) => download(hasEnding(title) ? title : `${title}.${endingOf(bytes)}`, bytes);
+/** Every file that a user wrote is downloaded through this, so that its author cannot choose what opens it. @param {Bytes} bytes @param {string} name */
+export const saveFile = (bytes, name) => download(safeFileName(name, bytes), bytes);
 
 /** @param {string} name */
 export const hasEnding = (name) => /^[^/\\]+\.[a-z]\w{1,5}$/i.test(name);
 
-/** @param {Bytes} bytes */
-export function endingOf(bytes) {
-  const head = String.fromCharCode(...bytes.subarray(0, 200));
-  const letter = LETTERS.find(({ begins }) => begins.test(head));
-  if (letter) return letter.ending;
-  const text = plainText(bytes);
-  return text === undefined ? (mediaKind(bytes)?.ending ?? "bin") : /^\s*\{\s*"/.test(text) ? "json" : "txt";
-}
+export { extensionOf as endingOf };
 
 /** Unicode text only. An older encoding is not guessed, because µ and ± must not turn into other signs. @param {Bytes} bytes */
 export function plainText(bytes) {

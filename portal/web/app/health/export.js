@@ -1,9 +1,9 @@
 // Takes a patient's data out of the portal: the summary on paper or as a web page, and all records as a ZIP archive.
 
 import { zipArchive } from "../../../../sdk/javascript/src/formats/archive.js";
+import { safeExtension } from "../../../../sdk/javascript/src/formats/file-names.js";
 import { chartOf, recordDay, titleOf } from "../chart.js";
 import { h } from "../dom.js";
-import { endingOf, hasEnding } from "../files.js";
 import { download, faint } from "../parts.js";
 import { CONTENT_BYTES_MAX, utf8 } from "../sdk.js";
 import { day, t, writtenDay } from "../texts.js";
@@ -20,6 +20,8 @@ import { summary } from "./summary.js";
 const ARCHIVE_BYTES_MAX = 1 << 30;
 const ARCHIVE_FILES_MAX = 60_000;
 const NAME_LETTERS_MAX = 50;
+/** A saved page has no server to send this header. It runs no script and loads nothing. */
+const PAGE_POLICY = "default-src 'none'; style-src 'unsafe-inline'; img-src data:";
 const STYLES = ["/style.css", "/styles/health.css"];
 
 /** With the patient's name, and with nothing that needs a click. @param {Health} health @param {Child[]} content */
@@ -39,7 +41,7 @@ export function printable(health, content = summary({ health })) {
 /** One HTML file that opens without the portal. @param {string} title @param {HTMLElement} content */
 async function webPage(title, content) {
   const styles = await Promise.all(STYLES.map(async (it) => (await fetch(it)).text()));
-  const head = `<meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${title}</title>`;
+  const head = `<meta charset="utf-8"><meta http-equiv="Content-Security-Policy" content="${PAGE_POLICY}"><meta name="viewport" content="width=device-width"><title>${title}</title>`;
   const style = `<style>${styles.join("")}body { display: block; padding: 1rem; } summary::after, button { display: none; }</style>`;
   const body = new XMLSerializer().serializeToString(content);
   return `<!DOCTYPE html><html lang="${document.documentElement.lang}">${head}${style}${body}</html>`;
@@ -106,7 +108,6 @@ export async function exportAll(me) {
 /** A unique name that every file system accepts. @param {Listed} record @param {Bytes} content @param {number} number */
 function fileName(record, content, number) {
   const title = [...titleOf(record).replace(/[^\p{L}\p{M}\p{N}]+/gu, " ")].slice(0, NAME_LETTERS_MAX).join("").trim();
-  const [found, source] = [endingOf(content), record.card?.source ?? ""];
-  const ending = found === "bin" && hasEnding(source) ? source.split(".").pop() : found;
+  const ending = safeExtension(record.card?.source ?? "", content);
   return `${record.status === "active" ? "records" : "replaced or withdrawn"}/${recordDay(record)} ${title} (${number}).${ending}`;
 }

@@ -3,6 +3,8 @@
 import { isMessage } from "../chart.js";
 import { h } from "../dom.js";
 import { endingOf, noteText } from "../files.js";
+import { fileLayout } from "../letters/read.js";
+import { letter } from "../letters/view.js";
 import { openMessages } from "../message.js";
 import { conversationsIn } from "../messages/format.js";
 import { card, faint, link } from "../parts.js";
@@ -27,9 +29,7 @@ export async function readableCopy(health, files) {
     for (const entry of entries) items.push(await entryItem(health, entry, attachments));
     cards.push(card(title, h("ul", { class: "rows" }, items)));
   }
-  const documents = health.unstructured
-    .flatMap((it) => files.get(it.id) ?? [])
-    .map((it) => h("p", {}, fileLink(it.name)));
+  const documents = health.unstructured.flatMap((record) => files.get(record.id) ?? []).map(documentItem);
   const parts = [
     alerts(health),
     missing(health),
@@ -38,6 +38,12 @@ export async function readableCopy(health, files) {
     documents.length > 0 && card(t("Documents"), documents),
   ];
   return { parts, attachments };
+}
+
+/** A letter's own file opens as its markup, so the page has it laid out. @param {Packed} file */
+function documentItem({ name, content }) {
+  const layout = fileLayout(content);
+  return h("div", {}, h("p", {}, fileLink(name)), layout && letter(layout));
 }
 
 /** @param {string} name a path in the archive */

@@ -2,9 +2,10 @@
 
 import { overridden, stateOf, titleOf } from "../approvals/words.js";
 import { h } from "../dom.js";
+import { saveFile } from "../files.js";
 import { button } from "../forms.js";
 import { request as askDesk } from "../identity/confirming.js";
-import { actions, callout, card, download, facts, faint } from "../parts.js";
+import { actions, callout, card, facts, faint } from "../parts.js";
 import { cancelApproval, evidenceOf, signApproval } from "../sdk/office.js";
 import { go } from "../shell.js";
 import { apart, day, moment, money, t } from "../texts.js";
@@ -49,7 +50,7 @@ export async function page(me, id, patient) {
       evidence?.salt && faint(t("Reference that links the document to the ledger: {salt}", { salt: evidence.salt })),
       actions(
         evidence?.fileName &&
-          button(t("Download the document"), () => download(`${evidence.fileName}`, evidence.document)),
+          button(t("Download the document"), () => saveFile(evidence.document, `${evidence.fileName}`)),
         ...decisions(me, queued, evidence),
       ),
     ],

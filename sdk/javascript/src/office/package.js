@@ -3,6 +3,8 @@
 import { hex, same, utf8 } from "../bytes.js";
 import { SYSTEM_MARK } from "../care/tables.js";
 import { sha256 } from "../crypto/hash.js";
+import { extensionOf } from "../formats/file-names.js";
+import { printableLine } from "../formats/printable.js";
 import { decrypted, sealedOf } from "../health/contents.js";
 import { all } from "../health/contracts.js";
 import { openVersions } from "./requests.js";
@@ -19,16 +21,6 @@ const SCOPE =
 const OMITTED =
   "a copy from the hospital's own system that was replaced or hidden. It may be another person's, from a wrong match. That system has the original, and a court order that names this record opens the copy";
 const LOG_FILE = "access-log.txt";
-/** The bytes by which a file's type is recognised, their offset, and the extension. @type {[string, number, string][]} */
-const SIGNATURES = [
-  ["%PDF", 0, "pdf"],
-  ["\x89PNG", 0, "png"],
-  ["\xff\xd8\xff", 0, "jpg"],
-  ["DICM", 128, "dcm"],
-  ["PK\x03\x04", 0, "zip"],
-  ["{\\rtf", 0, "rtf"],
-];
-const HEAD_BYTES = 512;
 
 /**
  * All of it is held in memory. A version that does not open is listed as missing.
@@ -102,7 +94,7 @@ async function entryOf(me, filed, { version, record, dataKey, committed, isCurre
   if (!dataKey) return { ...entry, file: null, missing: "the records office has no key to this version" };
   try {
     const content = await decrypted(dataKey, record, await sealedOf(me, record));
-    const name = `${record.id}-v${record.version}.${extension(content)}`;
+    const name = `${record.id}-v${record.version}.${extensionOf(content)}`;
     files.push({ name, content });
     return { ...entry, file: name, missing: null };
   } catch (error) {
@@ -142,7 +134,7 @@ function stateOf({ withdrawn, record }) {
 /** @param {Entry} entry @param {(id: string) => string} nameOf */
 const indexLines = ({ card, marks, version, file, missing }, nameOf) =>
   [
-    `${card?.title ?? "(no title)"}${marks.map((it) => ` [${it}]`).join("")}`,
+    `${printableLine(card?.title ?? "(no title)")}${marks.map((it) => ` [${it}]`).join("")}`,
     `version ${version.version}, stored ${moment(version.at)} by ${nameOf(version.author)}`,
     `${file ?? `MISSING ${version.record}-v${version.version}: ${missing}`}\n`,
   ].join("\n  ");
@@ -156,13 +148,6 @@ async function signature({ gateway: { identity } }, files) {
     { name: "SHA256SUMS.sig", content: await identity.key.sign(checksums) },
     { name: "officer.pem", content: utf8(identity.certificate) },
   ];
-}
-
-/** Markup is named as text, so that opening it runs no script of its author's. @param {Bytes} content */
-function extension(content) {
-  const head = String.fromCharCode(...content.subarray(0, HEAD_BYTES));
-  const known = SIGNATURES.find(([bytes, at]) => head.startsWith(bytes, at));
-  return known?.[2] ?? (head.includes("\0") ? "bin" : head.trimStart().startsWith("{") ? "json" : "txt");
 }
 
 /** @param {number} seconds */
