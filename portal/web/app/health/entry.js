@@ -2,6 +2,7 @@
 
 import { h } from "../dom.js";
 import { actions, link, onDemand } from "../parts.js";
+import { entryActions, entryAnchor } from "../requests/entry.js";
 import { apart, localTimes, t, writtenDay } from "../texts.js";
 import { detailLine, detailsOf } from "./details.js";
 import { writtenParts } from "./documents.js";
@@ -18,10 +19,15 @@ import { readings } from "./values.js";
  * @typedef {{ health?: Health, actionsFor?(entry: Entry): Child, isCompact?: boolean }} View a compact row unfolds into the whole entry
  */
 
+/** Prints and exports have no `actionsFor`, and so no link to ask either. @param {View} view @param {Entry} entry */
+export const rowActions = ({ health, actionsFor }, entry) =>
+  actions(actionsFor?.(entry), health && actionsFor && entryActions(health, entry));
+
 /** @param {View} view @param {Entry} entry */
 export function entryRow(view, entry) {
-  const buttons = () => actions(view.actionsFor?.(entry));
-  if (!view.isCompact) return h("li", {}, entryBody(view, entry), buttons());
+  const buttons = () => rowActions(view, entry);
+  const anchor = { "data-entry": entryAnchor(entry) };
+  if (!view.isCompact) return h("li", anchor, entryBody(view, entry), buttons());
   const notes = /^(Allergy|Medication|Flag|Consent)/.test(entry.type) ? detailsOf(entry).main.filter(isCaution) : [];
   const summary = h(
     "span",
@@ -30,7 +36,7 @@ export function entryRow(view, entry) {
     notes.map((it) => detailLine(it, "small")),
   );
   const rest = () => h("div", { class: "entry" }, particulars(entry, notes), dateAndSources(view, entry), buttons());
-  return h("li", {}, onDemand(summary, rest, "compact"));
+  return h("li", anchor, onDemand(summary, rest, "compact"));
 }
 
 /** @param {import("../sdk/care.js").Detail} detail */

@@ -2,10 +2,10 @@
 
 import { h } from "../dom.js";
 import { graph, sparkline } from "../graph.js";
-import { actions, faint, onDemand, table, tag } from "../parts.js";
+import { faint, onDemand, table, tag } from "../parts.js";
 import { t, writtenDay, writtenTime } from "../texts.js";
 import { detailLine, detailsOf } from "./details.js";
-import { particulars, sourceName, sourcesOf } from "./entry.js";
+import { particulars, rowActions, sourceName, sourcesOf } from "./entry.js";
 import { plotsOf } from "./plots.js";
 import { tagsOf } from "./tags.js";
 import { resultsOf } from "./topics.js";
@@ -103,7 +103,7 @@ function historyTable(view, name, results) {
     .map((it) => [
       [writtenDay(dateOf(it)), h("small", {}, writtenTime(dateOf(it)))],
       h("div", { class: "entry" }, readings(it, { isExact: true }), h("div", {}, tagsOf(view, it)), particulars(it)),
-      [h("small", {}, sourcesOf(view, it)), actions(view.actionsFor?.(it))],
+      [h("small", {}, sourcesOf(view, it)), rowActions(view, it)],
     ]);
   const older = results.slice(TABLE_ROWS_AT_ONCE);
   return h(
