@@ -2,17 +2,17 @@
 
 import { bytesOf, MESSAGE, oneLine, personReference } from "./chart.js";
 import { h } from "./dom.js";
-import { mediaKind, viewer } from "./files.js";
+import { mediaKind, saveFile, viewer } from "./files.js";
 import { button } from "./forms.js";
 import { contentsOf } from "./health/contents.js";
-import { ADDRESSEE, GENERAL, parseMessage, RECORD_SYSTEM, REFILL } from "./messages/format.js";
-import { actions, callout, download, icon, link } from "./parts.js";
+import { ADDRESSEE, ENTRY_SYSTEM, GENERAL, KIND, parseMessage, RECORD_SYSTEM, STEP } from "./messages/format.js";
+import { actions, callout, icon, link } from "./parts.js";
 import { base64, isOffice, object, text, unbase64, utf8 } from "./sdk.js";
 import { go } from "./shell.js";
 import { t } from "./texts.js";
 import { Mistake } from "./trouble.js";
 
-/** @import { Message } from "./messages/format.js" */
+/** @import { EntryReference, Message } from "./messages/format.js" */
 /** @import { Bytes, Json, Listed } from "./sdk.js" */
 /** @import { Session } from "./session.js" */
 
@@ -39,10 +39,19 @@ export async function whyNotWrite(me, patient) {
 export const noReaders = () => t("To send a message, first share your chart with a doctor under Sharing.");
 
 /**
- * @param {Session} me @param {string} patient @param {string} words @param {File} [file]
- * @param {{ id?: string, subject?: string, to?: string, refill?: string }} [about] a subject without the id of a conversation starts a new one
+ * @typedef {object} Envelope A subject without the id of a conversation starts a new one.
+ * @property {string} [id] of the conversation
+ * @property {string} [subject]
+ * @property {string} [to]
+ * @property {import("./requests/task.js").Kind} [kind]
+ * @property {import("./requests/task.js").Step} [step]
+ * @property {EntryReference} [about]
+ * @property {string} [answers] the id of the patient's latest message that the sender has seen
  */
-export async function send(me, patient, words, file, { id = GENERAL, subject, to, refill } = {}) {
+
+/** @param {Session} me @param {string} patient @param {string} words @param {File | undefined} file @param {Envelope} envelope */
+export async function send(me, patient, words, file, envelope) {
+  const { id = GENERAL, subject, to, kind = "message", step, about, answers } = envelope;
   if (!words) throw new Mistake(t("Enter a message."));
   const refusal = await whyNotWrite(me, patient);
   if (refusal) throw new Mistake(refusal);
@@ -52,15 +61,18 @@ export async function send(me, patient, words, file, { id = GENERAL, subject, to
     throw new Mistake(t("{name} no longer has access. Choose another recipient.", { name: me.nameOf(to) }));
   const extension = [
     to && { url: ADDRESSEE, valueReference: personReference(to) },
-    refill && { url: REFILL, valueCode: refill },
+    { url: KIND, valueCode: kind },
+    step && { url: STEP, valueCode: step },
   ].filter(Boolean);
   const key = JSON.stringify([patient, id, words]);
   if (unfinished?.key !== key) unfinished = { key, sent: new Date(me.portal.transport.now()).toISOString() };
   const communication = {
     resourceType: "Communication",
-    extension: extension.length ? extension : undefined,
+    extension,
     status: "completed",
-    partOf: id === GENERAL ? undefined : [{ identifier: { system: RECORD_SYSTEM, value: id } }],
+    partOf: id === GENERAL ? undefined : referencesTo(RECORD_SYSTEM, id),
+    inResponseTo: answers && referencesTo(RECORD_SYSTEM, answers),
+    about: about && referencesTo(ENTRY_SYSTEM, `${about.record}/${about.key}`),
     topic: subject ? { text: subject } : undefined,
     subject: personReference(patient),
     sent: unfinished.sent,
@@ -73,6 +85,9 @@ export async function send(me, patient, words, file, { id = GENERAL, subject, to
   unfinished = undefined;
   return record;
 }
+
+/** @param {string} system @param {string} value */
+const referencesTo = (system, value) => [{ identifier: { system, value } }];
 
 /** @param {File} file */
 const attachmentOf = async (file) => ({
@@ -126,7 +141,7 @@ function partOf(me, record, { contentString, contentAttachment }) {
   };
   const buttons = actions(
     h("span", {}, icon("file"), " ", h("bdi", {}, name)),
-    button(t("Download"), () => download(name, unbase64(data))),
+    button(t("Download"), () => saveFile(unbase64(data), name)),
     button(t("Add to chart"), keep),
   );
   return h("div", { class: "stack" }, photoIn(data, name), buttons);

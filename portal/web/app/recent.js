@@ -32,9 +32,9 @@ export function isListed({ from, added, revised }, records) {
   return records?.filter((it) => it.created >= from).length === added && revised.every((it) => keys.has(it));
 }
 
-/** All offers to the caller, and at least the recent referrals that were answered. @param {Session} me */
-export function recentReferrals(me) {
-  const start = `.${`${recentFrom(me)}`.padStart(20, "0")}`;
+/** All offers to the caller, and at least the answered referrals from that time on. @param {Session} me */
+export function recentReferrals(me, from = recentFrom(me)) {
+  const start = `.${`${from}`.padStart(20, "0")}`;
   const list = (/** @type {string} */ after, /** @type {number} */ limit) =>
     me.contracts.consent.listReferrals(after || start, limit);
   return all(list);

@@ -9,8 +9,10 @@ import { contentsOf } from "./health/contents.js";
 import { faint, row, tag } from "./parts.js";
 import { patientLabel } from "./patient-label.js";
 import { recentReferrals } from "./recent.js";
-import { followReferral } from "./referrals-sent.js";
-import { hex, jsonIn, list, object, sha256, text, textOf, utf8 } from "./sdk.js";
+import { followReferral, sentReferrals } from "./referrals-sent.js";
+import { letterIn } from "./requests/referral-task.js";
+import { isOpen } from "./requests/task.js";
+import { hex, sha256, utf8 } from "./sdk.js";
 import { go } from "./shell.js";
 import { day, isoDay, t } from "./texts.js";
 
@@ -71,9 +73,11 @@ async function storeReason(me, patient, { to, reason, priority }) {
   // A retry gets the same id. The caller's key keeps others from testing guesses against it.
   const idOf = async (/** @type {string} */ text) =>
     hex(await sha256(["carecord-referral-v1", me.kept.encryption[0], text])).slice(0, 32);
+  const finished = (await sentReferrals(me)).filter(({ task }) => !isOpen(task) && task.stage !== "unknown");
   const isClosed = async (/** @type {string} */ id) =>
+    finished.some((sent) => sent.letter === id) ||
     (await me.person.forPatient(patient, (it) => it.contracts.records.authored(id)).catch(unlessAbsent))?.status ===
-    "retracted";
+      "retracted";
   let id = await idOf(request);
   while (await isClosed(id)) id = await idOf(id);
   await me.person.records.add(utf8(request), {
@@ -86,11 +90,11 @@ async function storeReason(me, patient, { to, reason, priority }) {
 
 /** Open referrals to the caller, for the inbox. Urgent ones come first. @param {Session} me */
 export async function referralRows(me) {
-  const isOpen = (/** @type {Referral} */ { to, status, at, grant }) =>
+  const isWaiting = (/** @type {Referral} */ { to, status, at, grant }) =>
     to === me.id &&
     me.now() < grant.until &&
     (status === "offered" || (status === "accepted" && me.now() < at + INBOX_SECONDS));
-  const referrals = (await recentReferrals(me)).filter(isOpen);
+  const referrals = (await recentReferrals(me)).filter(isWaiting);
   const records = await me.readableOf(...referrals.map((it) => it.grant.patient));
   const rows = referrals.map(async (referral) => {
     const chart = records.filter((it) => it.owner === referral.grant.patient);
@@ -110,11 +114,16 @@ async function requestOf(me, { from, grant }, chart) {
   const letters = titled
     .filter((it) => it.author === from && it.version === 1 && it.card?.kind === "referral")
     .sort((a, b) => b.created - a.created);
-  const requests = [...(await contentsOf(me, letters)).values()].map(({ content }) =>
-    object(content && jsonIn(textOf(content))),
-  );
-  return requests.find((it) => object(list(it.performer)[0]?.identifier).value === me.id);
+  const contents = await contentsOf(me, letters);
+  const opened = letters.map((record) => {
+    const content = contents.get(record.id)?.content;
+    return content && letterIn(record, content);
+  });
+  return opened.find((letter) => letter?.to === me.id);
 }
+
+/** @param {import("./requests/referral-task.js").Letter} letter */
+const priorityIn = (letter) => (letter.isUrgent ? "urgent" : "routine");
 
 /** @param {Session} me @param {Referral} referral @param {Listed[]} chart */
 async function referralRow(me, referral, chart) {
@@ -122,14 +131,14 @@ async function referralRow(me, referral, chart) {
   const request = await requestOf(me, referral, chart);
   const { acceptReferral, endReferral } = me.contracts.consent;
   const isOffer = status === "offered";
-  const priority = request?.priority ?? (await me.person.consent.priorityOf(referral).catch(() => undefined));
+  const priority = request ? priorityIn(request) : await me.person.consent.priorityOf(referral).catch(() => undefined);
   const unknown = isOffer
     ? t("Accept to see the patient and the reason. You can still decline afterwards.")
     : t("No reason is available.");
   const shown = row(
     [
       isOffer && !request ? h("strong", {}, t("New referral")) : await patientLabel(me, grant.patient, chart),
-      request ? h("p", { class: "written", dir: "auto" }, text(list(request.reasonCode)[0]?.text)) : faint(unknown),
+      request ? h("p", { class: "written", dir: "auto" }, request.reason) : faint(unknown),
     ],
     [
       t("From {name}", { name: me.nameOf(from) }),
@@ -144,7 +153,7 @@ async function referralRow(me, referral, chart) {
         main: true,
       }),
     button(t("Decline"), () => endReferral(grant.id).then(() => go(t("You declined the referral."))), {
-      sure: t("Decline this referral? The referring clinician sees that in their inbox."),
+      sure: t("Decline this referral? The patient and the referring clinician will see that."),
     }),
   );
   return { shown, isUrgent: priority === "urgent" };

@@ -110,7 +110,7 @@ async function check(me, records, state) {
     ...chart.vitalSigns.flatMap(resultsOf).filter((it) => rankOf(it) > 1),
   ];
   const recent = all.filter(
-    (it) => it.phase !== "past" && isRecent(it, me.now()) && (it.value || it.flag || it.components || it.attachments),
+    (it) => it.phase !== "past" && isNew(it, me.now()) && (it.value || it.flag || it.components || it.attachments),
   );
   const unopened = new Set(chart.missing.filter((it) => it.reason === "unopened").map((it) => it.record));
   const opened = records.filter(({ id }) => !unopened.has(id) && !contents.get(id)?.error);
@@ -131,6 +131,9 @@ async function compared(version, results, [, known = [], waiting = []] = [0]) {
   const listed = unseen.filter((it, at) => at < LISTED_MAX || it.rank > 1);
   return [version, keys, listed, unseen.length - listed.length];
 }
+
+/** Nothing says that a result without a date is new. A critical one is listed all the same, as "No date". @param {Entry} entry @param {number} now */
+const isNew = (entry, now) => (Date.parse(dateOf(entry)) ? isRecent(entry, now) : rankOf(entry) > 1);
 
 /** @param {Entry} entry */
 function rankOf(entry) {

@@ -3,36 +3,40 @@
 import { isMessage } from "../chart.js";
 import { confirmed } from "../confirm.js";
 import { button } from "../forms.js";
-import { openMessages, readersOf, send } from "../message.js";
-import { conversationsIn } from "../messages/format.js";
+import { readersOf, send } from "../message.js";
 import { addresseeIn, recipientField } from "../messages/recipient.js";
-import { refillState, SUBJECTS } from "../messages/refill.js";
-import { link } from "../parts.js";
+import { link, tag } from "../parts.js";
+import { threadsWith } from "../requests/conversations.js";
+import { isReferredTo, referenceTo } from "../requests/entry.js";
+import { awaitsDecision, DAY_SECONDS, REFILL_SUBJECTS } from "../requests/task.js";
+import { labelOf } from "../requests/words.js";
 import { go } from "../shell.js";
-import { t } from "../texts.js";
+import { day, t } from "../texts.js";
 import { Mistake } from "../trouble.js";
 import { mayApply } from "./topics.js";
 
-/** @import { Conversation } from "../messages/format.js" */
+/** @import { Thread } from "../requests/conversations.js" */
+/** @import { Task } from "../requests/task.js" */
 /** @import { Health } from "./load.js" */
 /** @import { Entry } from "./model.js" */
 
 /** A request is shown beside its medication for this long. */
-const SHOWN_SECONDS = 30 * 86_400;
-/** Without an answer, the patient can ask again after this time. */
-const WAITING_SECONDS = 3 * 86_400;
+const SHOWN_SECONDS = 30 * DAY_SECONDS;
 
 /** Returns the button and the state for each medication. @param {Health} health */
 export async function refills(health) {
   const { me, patient, records } = health;
-  const recent = records.filter(
-    (it) => isMessage(it) && it.status === "active" && it.created > me.now() - SHOWN_SECONDS,
-  );
   // Opening a message is logged, so none is opened unless a title shows a request.
-  const hasRequest = recent.some(({ card }) => SUBJECTS.some((it) => card?.title.startsWith(it)));
-  const requests = conversationsIn(hasRequest ? await openMessages(me, recent).catch(() => []) : []).filter((it) =>
-    refillState(me, it),
+  const recent = records.filter(
+    (record) =>
+      isMessage(record) &&
+      record.created > me.now() - SHOWN_SECONDS &&
+      REFILL_SUBJECTS.some((title) => record.card?.title.startsWith(title)),
   );
+  const { threads, isComplete } = await threadsWith(me, patient, records, recent).catch(() => ({
+    threads: [],
+    isComplete: false,
+  }));
   return (/** @type {Entry} */ entry) => {
     const isDoubtful = entry.conflicts || entry.isProposal || !mayApply(entry);
     const isCurrent =
@@ -40,26 +44,37 @@ export async function refills(health) {
       (entry.phase === "unknown" && !entry.isSupply && (!entry.status || entry.statusCode === "unknown"));
     const isTaken = isCurrent && !entry.isProhibition && !entry.isDenial && !isDoubtful;
     if (!isTaken || entry.sources.every((it) => it.role !== "practitioner")) return [];
-    const request = requests.find((it) => isFor(it, entry));
-    const asked = request?.messages[0].record.created ?? 0;
-    const state = request && refillState(me, request);
-    const mayAsk = me.role === "patient" && (state?.isAnswered || asked + WAITING_SECONDS <= me.now());
+    const task = threads.find((thread) => isFor(thread, entry))?.task;
+    const mayAsk = me.role === "patient" && (!task || !awaitsDecision(task) || task.needsPatient);
     return [
-      state && link(`#/messages/${patient}/${request.id}`, state.text),
+      task && link(`#/messages/${patient}/${task.id}`, stateOf(task)),
+      !task && !isComplete && tag(t("Earlier refill requests could not be checked"), "warn"),
       ...(mayAsk ? button(t("Request a refill"), () => requestRefill(health, entry)) : []),
     ];
   };
 }
 
-/** @param {Conversation} request @param {Entry} entry */
-const isFor = ({ messages: [first] }, { name }) =>
-  `${first.parts[0]?.contentString}`
-    .replace(/\p{Bidi_Control}/gu, "")
-    .split("\n")[0]
-    .endsWith(`: ${name}`);
+/** @param {Task} task */
+function stateOf(task) {
+  const when = { day: day(task.since) };
+  if (task.stage === "approved") return t("Refill approved on {day}", when);
+  if (task.stage === "declined") return t("Refill declined on {day}", when);
+  if (task.decision)
+    return t("Refill request: {name}", { name: labelOf({ ...task, stage: task.decision, cause: undefined }) });
+  if (task.stage === "waiting" && !task.cause && !task.needsPatient)
+    return t("Refill requested on {day}, no answer yet", when);
+  return t("Refill request: {name}", { name: labelOf(task) });
+}
+
+/** A request from an earlier release, or for an earlier prescription, has only the name in common. @param {Thread} thread @param {Entry} entry */
+const isFor = ({ task, conversation }, entry) =>
+  task.kind === "refill" &&
+  (isReferredTo(entry, task.about) ||
+    conversation.messages[0].firstLine.replace(/\p{Bidi_Control}/gu, "").endsWith(`: ${entry.name}`));
 
 /** @param {Health} health @param {Entry} entry */
-async function requestRefill({ me, patient, byId }, { name, dose = [], sources }) {
+async function requestRefill({ me, patient, byId }, entry) {
+  const { name, dose = [], sources } = entry;
   const readers = await readersOf(me, patient);
   const authors = sources.map((it) => byId.get(it.record)?.author);
   const recipient = recipientField(me, readers, authors, false);
@@ -71,7 +86,9 @@ async function requestRefill({ me, patient, byId }, { name, dose = [], sources }
   const warning = isHidden ? `${t("You have hidden this medication. The request will reveal it.")} ` : "";
   if (!(await confirmed(warning + question, t("Send"), false, recipient))) return;
   await send(me, patient, [t("Refill request: {name}", { name }), ...dose].join("\n"), undefined, {
-    subject: t("Refill request"),
+    subject: t("Refill request: {name}", { name }),
+    kind: "refill",
+    about: referenceTo(entry),
     to: addresseeIn(recipient.querySelector("select")?.value),
   });
   go(t("Your refill request was sent. You will find the reply under Messages."));

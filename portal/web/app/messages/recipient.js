@@ -26,6 +26,3 @@ export function recipientField(me, readers, likely, isRequired = true) {
 
 /** @param {string} [value] of that field */
 export const addresseeIn = (value) => (value && value !== EVERYBODY ? value : undefined);
-
-/** Whether the sender chose another clinician. @param {Session} me @param {import("./format.js").Message} message */
-export const isForColleague = (me, { to }) => to !== undefined && to !== me.id;

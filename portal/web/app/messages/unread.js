@@ -12,7 +12,7 @@ import { bounded, unmarked, withMarks } from "./marks.js";
 const STORE = "read-messages";
 
 /** What a colleague writes in a chart is addressed to the patient. @param {Session} me @param {Listed[]} records */
-function incoming(me, records) {
+export function incoming(me, records) {
   const staff = new Set(me.directory.staff.map((it) => it.id));
   return records.filter(
     ({ author, owner, status }) =>

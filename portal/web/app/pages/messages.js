@@ -1,24 +1,33 @@
-// A patient's conversations with their care team: the list, and one conversation.
+// A patient's requests and conversations with their care team: the list, and one of them.
 
 import { chartOf, marksOf } from "../chart.js";
 import { h } from "../dom.js";
 import { screeningOf } from "../health/screening.js";
-import { messageBody, openMessages } from "../message.js";
+import { messageBody, openMessages, whyNotWrite } from "../message.js";
 import { composer } from "../messages/compose.js";
 import { conversationsIn } from "../messages/format.js";
-import { refillDecision, refillState } from "../messages/refill.js";
 import { markSeen, sortOut, unreadMessages } from "../messages/unread.js";
-import { callout, card, deferred, empty, link, row, rows, tag } from "../parts.js";
+import { actions, buttonLink, callout, card, deferred, empty, link, rows, tag } from "../parts.js";
 import { patientLabel } from "../patient-label.js";
-import { moment, t } from "../texts.js";
+import { threadsOf } from "../requests/conversations.js";
+import { addressOfReference } from "../requests/entry.js";
+import { receiptOf } from "../requests/receipt.js";
+import { referralsOf } from "../requests/referrals.js";
+import { requestRow, stateBox } from "../requests/rows.js";
+import { decisionForm, replyEnvelope, stepButtons } from "../requests/steps.js";
+import { isOpen } from "../requests/task.js";
+import { referralTitle, subjectOf } from "../requests/words.js";
+import { day, moment, t } from "../texts.js";
 
-/** @import { Conversation, Message } from "../messages/format.js" */
+/** @import { Message } from "../messages/format.js" */
+/** @import { ReferralTask } from "../requests/referral-task.js" */
 /** @import { Listed } from "../sdk.js" */
 /** @import { Session } from "../session.js" */
+/** @typedef {import("../requests/conversations.js").Thread<Message>} Thread */
 
 const CONVERSATIONS_AT_ONCE = 10;
 
-/** @param {Session} me @param {string} [patient] @param {string} [id] of a conversation */
+/** @param {Session} me @param {string} [patient] @param {string} [id] of a request */
 export async function page(me, patient = me.id, id) {
   const address = location.hash;
   const isCarer = me.role === "patient" && patient !== me.id;
@@ -35,10 +44,16 @@ export async function page(me, patient = me.id, id) {
     openMessages(me, messages),
     unreadMessages(me, chart).catch(() => undefined),
   ]);
-  if (me.role === "patient") await me.lookUp(opened.flatMap((it) => it.to ?? []));
-  const conversations = conversationsIn(opened);
-  const shown = conversations.find((it) => it.id === id);
-  const read = shown?.messages.filter((it) => it.isOpened).map((it) => it.record) ?? [];
+  const conversations = conversationsIn(opened.filter((message) => message.isOpened));
+  const isConversation = conversations.some((conversation) => conversation.id === id);
+  const [threads, referrals] = await Promise.all([
+    // If the states cannot be found out, the messages must still be readable.
+    threadsOf(me, patient, conversations).catch(() => conversations.map(withoutState)),
+    isConversation ? { tasks: [], isComplete: true } : referralsOf({ me, patient, records: chart }),
+  ]);
+  const shown = threads.find(({ task }) => task.id === id);
+  const referral = referrals.tasks.find((task) => task.id === id);
+  const read = shown?.conversation.messages.map((message) => message.record) ?? [];
   const noMarks = () => callout("warn", t("Unread marks are not available right now."));
   // A conversation that the user left while it was loading has not been read.
   const isRead = address === location.hash && read.some((it) => unread?.includes(it));
@@ -48,11 +63,11 @@ export async function page(me, patient = me.id, id) {
     title:
       patient === me.id ? t("Messages") : isCarer ? t("Messages for {name}", name) : t("Messages with {name}", name),
     content: [
-      (shown || patient !== me.id) &&
+      (shown || referral || patient !== me.id) &&
         h(
           "div",
           { class: "bar" },
-          shown && link(`#/messages/${patient}`, t("All conversations")),
+          (shown || referral) && link(`#/messages/${patient}`, t("All conversations")),
           isCarer
             ? link(`#/family/${patient}`, t("Back to {name}", name))
             : patient !== me.id && (await patientLabel(me, patient, chart)),
@@ -66,44 +81,101 @@ export async function page(me, patient = me.id, id) {
           ),
         ),
       isIncomplete && callout("warn", t("Some records could not be opened, so messages may be missing.")),
-      shown ? thread(me, shown, unread ?? []) : overview(me, conversations, unread ?? []),
-      shown && (await refillDecision(me, patient, shown)),
-      card(shown ? t("Reply") : t("New message"), deferred(composer(me, patient, shown))),
+      !referrals.isComplete && callout("warn", t("The referrals could not be checked.")),
+      shown && (await conversationView(me, patient, shown, unread ?? [])),
+      referral && referralView(me, patient, referral),
+      !shown &&
+        !referral && [
+          overview(me, patient, threads, referrals.tasks, unread ?? [], !isIncomplete && referrals.isComplete),
+          card(t("New message"), deferred(composer(me, patient))),
+        ],
       isRead && deferred(markSeen(me, chart, [...read, ...others]).then(() => undefined, noMarks)),
     ],
   };
 }
 
-/** @param {Conversation} conversation */
-const subjectOf = ({ subject }) => subject || t("General messages");
-
-/** @param {Session} me @param {Conversation} conversation */
-function refillTag(me, conversation) {
-  const state = refillState(me, conversation);
-  return state && tag(state.text, state.tone);
-}
-
-/** @param {Session} me @param {Conversation[]} conversations @param {Listed[]} unread */
-function overview(me, conversations, unread) {
-  const unreadIn = (/** @type {Conversation} */ { messages }) =>
-    messages.filter((it) => unread.includes(it.record)).length;
-  const conversationRow = (/** @type {Conversation} */ it) => {
-    const [{ record }, count] = [it.messages[it.messages.length - 1], unreadIn(it)];
-    return row(
-      link(`#/messages/${record.owner}/${it.id}`, subjectOf(it)),
-      [me.authorOf(record), moment(record.created)],
-      refillTag(me, it),
-      count > 0 && tag(t("{count} unread", { count })),
-    );
+/** @param {Thread["conversation"]} conversation @returns {Thread} */
+function withoutState(conversation) {
+  const { id, messages } = conversation;
+  const since = messages[messages.length - 1].record.created;
+  return {
+    conversation,
+    task: { id, kind: "message", stage: "unknown", since, changed: since, holders: [], needsPatient: false },
+    questions: [],
   };
-  const ordered = [...conversations.filter(unreadIn), ...conversations.filter((it) => !unreadIn(it))];
-  const none = empty("message", t("No messages yet"), t("Messages that you send or receive appear here."));
-  return card(t("Conversations"), ordered.length ? rows(ordered, conversationRow, "", CONVERSATIONS_AT_ONCE) : none);
 }
 
-/** @param {Session} me @param {Conversation} conversation @param {Listed[]} unread */
-function thread(me, conversation, unread) {
-  const state = refillTag(me, conversation);
+/**
+ * What needs the patient comes first, then what is unread, and then what is open.
+ * @param {Session} me @param {string} patient @param {Thread[]} threads @param {ReferralTask[]} referrals
+ * @param {Listed[]} unread @param {boolean} isComplete
+ */
+function overview(me, patient, threads, referrals, unread, isComplete) {
+  const requests = [
+    ...threads.map(({ task, conversation }) => ({
+      task,
+      title: subjectOf(conversation),
+      count: conversation.messages.filter(({ record }) => unread.includes(record)).length,
+    })),
+    ...referrals.map((task) => ({ task, title: referralTitle(me, task), count: 0 })),
+  ];
+  if (!requests.length && !isComplete) return undefined;
+  const rankOf = (/** @type {typeof requests[0]} */ { task, count }) =>
+    [task.needsPatient, count > 0, isOpen(task), true].indexOf(true);
+  requests.sort((one, other) => rankOf(one) - rankOf(other) || other.task.changed - one.task.changed);
+  const rowOf = (/** @type {typeof requests[0]} */ { task, title, count }) =>
+    requestRow(me, patient, task, title, count);
+  const none = empty("message", t("No messages yet"), t("Messages that you send or receive appear here."));
+  return card(t("Messages and requests"), requests.length ? rows(requests, rowOf, "", CONVERSATIONS_AT_ONCE) : none);
+}
+
+/** @param {Session} me @param {string} patient @param {ReferralTask} task */
+function referralView(me, patient, task) {
+  const title = referralTitle(me, task);
+  const purpose = { envelope: { subject: title }, likely: [task.requester] };
+  return [
+    card(
+      title,
+      stateBox(me, task),
+      task.letter?.reason && h("p", { class: "written", dir: "auto" }, task.letter.reason),
+      h(
+        "small",
+        {},
+        [t("From {name}", { name: me.nameOf(task.requester) }), day(task.at), task.isUrgent && t("Urgent")]
+          .filter(Boolean)
+          .join(" · "),
+      ),
+    ),
+    card(t("New message"), deferred(composer(me, patient, purpose))),
+  ];
+}
+
+/** @param {Session} me @param {string} patient @param {Thread} thread @param {Listed[]} unread */
+async function conversationView(me, patient, thread, unread) {
+  const { conversation, task } = thread;
+  const mayWrite = isOpen(task) && !(await whyNotWrite(me, patient));
+  const partners = conversation.messages.map((message) => message.to ?? message.record.author).reverse();
+  const isStuck = me.role === "patient" && task.needsPatient && isOpen(task);
+  const purpose = isStuck
+    ? { envelope: replyEnvelope(thread), opening: t("Please answer my earlier message.") }
+    : { envelope: replyEnvelope(thread), likely: [task.owner, ...partners] };
+  return [
+    card(
+      subjectOf(conversation),
+      stateBox(me, task, patient === me.id && isOpen(task) && deferred(receiptOf(me, thread))),
+      h("ol", { class: "thread" }, bubblesOf(me, conversation.messages, unread)),
+      actions(
+        task.about && buttonLink(addressOfReference(patient, task.about), t("Show the entry")),
+        mayWrite && stepButtons(me, thread),
+      ),
+    ),
+    mayWrite && decisionForm(me, thread),
+    card(isStuck ? t("Send it to someone else") : t("Reply"), deferred(composer(me, patient, purpose))),
+  ];
+}
+
+/** @param {Session} me @param {Message[]} messages @param {Listed[]} unread */
+function bubblesOf(me, messages, unread) {
   const bubble = (/** @type {Message} */ message) => {
     const { record } = message;
     return h(
@@ -122,9 +194,5 @@ function thread(me, conversation, unread) {
       h("small", {}, `${moment(record.created)} · `, link(`#/record/${record.id}`, t("Details"))),
     );
   };
-  return card(
-    subjectOf(conversation),
-    state && h("p", {}, state),
-    h("ol", { class: "thread" }, conversation.messages.map(bubble)),
-  );
+  return messages.map(bubble);
 }

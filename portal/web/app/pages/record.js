@@ -3,12 +3,15 @@
 import { isMessage, marksOf, titleOf } from "../chart.js";
 import { shownOf } from "../content.js";
 import { h } from "../dom.js";
-import { endingOf, hasEnding, noteText, plainText } from "../files.js";
-import { button, choice, field, form, lines } from "../forms.js";
+import { endingOf, hasEnding, noteText, plainText, saveFile } from "../files.js";
+import { button, choice, field, form } from "../forms.js";
 import { forgetRecord } from "../health/load.js";
 import { announceRename } from "../health/titles.js";
-import { messageIn, send } from "../message.js";
-import { actions, callout, card, download, facts, faint, folded, link } from "../parts.js";
+import { messageIn } from "../message.js";
+import { composer } from "../messages/compose.js";
+import { actions, callout, card, deferred, facts, faint, folded, link, onDemand } from "../parts.js";
+import { forgetMessage } from "../requests/conversations.js";
+import { WHOLE_RECORD } from "../requests/entry.js";
 import { all, jsonIn, object, text } from "../sdk.js";
 import { go } from "../shell.js";
 import { day, moment, t } from "../texts.js";
@@ -87,7 +90,7 @@ async function opened(me, record, content) {
     "div",
     { class: "card" },
     message.length ? message : shown,
-    actions(button(t("Download"), () => download(name, content))),
+    actions(button(t("Download"), () => saveFile(content, name))),
   );
 }
 
@@ -115,26 +118,11 @@ function owners(me, record) {
     () =>
       records
         .erase(record.id)
-        .then(() => forgetRecord(me, record))
+        .then(() => Promise.all([forgetRecord(me, record), isMessage(record) && forgetMessage(me, record.id)]))
         .then(done(t("The record was erased."))),
     {
       danger: true,
       sure: t("Erase this record permanently? This cannot be undone."),
-    },
-  );
-  const wrong = form(
-    [
-      lines(t("What is wrong?"), "text", { maxlength: 5000 }),
-      faint(t("Your clinicians receive this as a message. It names the record by its date, not by its title.")),
-    ],
-    t("Send to my clinicians"),
-    async (typed) => {
-      await send(
-        me,
-        me.id,
-        `${t("About the record added on {moment}:", { moment: moment(record.created) })} ${typed.text("text")}`,
-      );
-      go(t("Sent. You will find the reply here."), "#/messages");
     },
   );
   const state =
@@ -151,8 +139,27 @@ function owners(me, record) {
   return [
     card(t("Who can open it"), faint(state), custody && faint(custody), actions(sharing, hide, erase)),
     !isMessage(record) && folded(t("Rename"), retitle(me, record)),
-    folded(t("Report a mistake"), wrong),
+    !isMessage(record) && record.status === "active" && reporting(me, record),
   ];
+}
+
+/** For a scan or a photo, which has no entry of its own to ask from. @param {Session} me @param {Listed} record */
+function reporting(me, record) {
+  /** @type {import("../messages/compose.js").Purpose} */
+  const purpose = {
+    envelope: {
+      kind: "correction",
+      subject: t("Mistake in {name}", { name: titleOf(record) }),
+      about: { record: record.id, key: WHOLE_RECORD },
+    },
+    likely: [record.author],
+    label: t("What is wrong?"),
+  };
+  const warning = t(
+    "You have hidden this entry. Clinicians cannot open it, but they will read your subject and message.",
+  );
+  const content = () => [record.hidden && callout("warn", warning), deferred(composer(me, me.id, purpose))];
+  return onDemand(t("Report a mistake"), content, "card");
 }
 
 /** @param {Session} me @param {Listed} record */

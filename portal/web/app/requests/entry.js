@@ -9,6 +9,8 @@ import { t } from "../texts.js";
 /** @import { EntryReference } from "../messages/format.js" */
 
 const KEY_DIGITS = 16;
+/** The key in a reference to a whole record. */
+export const WHOLE_RECORD = "0".repeat(KEY_DIGITS);
 
 /** A writer can choose a resource's id, so only its hash goes into an address. @param {Source} source */
 export const keyOf = (source) => digest(source.resource, KEY_DIGITS);
@@ -23,7 +25,8 @@ export const isReferredTo = (entry, reference) => entry.sources.some((source) =>
 export const entryAnchor = (entry) => referenceTo(entry).key;
 
 /** @param {string} patient @param {EntryReference} reference */
-export const addressOfReference = (patient, { record, key }) => `#/entry/${patient}/${record}/${key}`;
+export const addressOfReference = (patient, { record, key }) =>
+  key === WHOLE_RECORD ? `#/record/${record}` : `#/entry/${patient}/${record}/${key}`;
 
 /** The page that shows this entry alone. @param {Health} health @param {Entry} entry */
 export function entryAddress(health, entry) {

@@ -3,13 +3,13 @@
 import { grouped, ownerOf } from "../../../../../sdk/javascript/src/health/chart.js";
 import { arrivalsOf } from "../../health/arrivals.js";
 import { withholding } from "../../health/screening.js";
-import { unseenRecords } from "../../messages/unread.js";
 import { readPrivate, updatePrivate } from "../../private-store.js";
 import { isListed, recentCharts } from "../../recent.js";
+import { pendingRequests } from "../../requests/pending.js";
 import { readableOnce } from "../../visits/schedule.js";
 
 /** @import { Session } from "../../session.js" */
-/** @typedef {{ since: number, digests: string[] }} Settled `since` is when all charts were last listed */
+/** @typedef {{ since: number, digests: string[], hasRequests?: true }} Settled `since` is when all charts were last listed. Without `hasRequests`, an earlier release stored it, for which a message that was read was finished */
 /** @typedef {Awaited<ReturnType<typeof unsettled>>} Unsettled */
 /** @typedef {ReturnType<typeof inboxRound>} Round */
 
@@ -22,17 +22,22 @@ const SETTLED_MAX = 18_000;
 /** @param {Session} me */
 export function inboxRound(me) {
   const listing = unsettled(me);
+  const requests = listing.then(({ records }) => pendingRequests(me, records));
   return {
     readable: readableOnce(me),
     records: listing.then((it) => it.records),
-    results: listing.then((it) => Promise.all([settle(me, it), withholding(me, it.charts)])),
+    requests,
+    /** The patients whose records wait for their screening are undefined if that could not be checked. */
+    results: listing.then((it) =>
+      Promise.all([settle(me, it, requests), withholding(me, it.charts).catch(() => undefined)]),
+    ),
   };
 }
 
 /** @param {Session} me */
 async function unsettled(me) {
   const [charts, stored] = await Promise.all([recentCharts(me), readPrivate(me, SETTLED)]);
-  const isWhole = !stored || me.now() > stored.since + SETTLED_SECONDS;
+  const isWhole = !stored?.hasRequests || me.now() > stored.since + SETTLED_SECONDS;
   /** @type {Settled} */
   const { since, digests } = isWhole ? { since: me.now(), digests: [] } : stored;
   const settled = new Set(digests);
@@ -41,16 +46,17 @@ async function unsettled(me) {
   return { charts, settled, since, isWhole, records: await (isWhole ? me.readable() : me.readableOf(...patients)) };
 }
 
-/** Returns the new results, and remembers the charts in which nothing waits. @param {Session} me @param {Unsettled} listing */
-async function settle(me, { charts, settled, since, isWhole, records }) {
-  const [arrivals, unseen] = await Promise.all([arrivalsOf(me, records, isWhole), unseenRecords(me, records)]);
-  const [waiting, checked] = [new Set([...arrivals.waiting, ...unseen.map(ownerOf)]), grouped(records, ownerOf)];
+/** Returns the new results, and remembers the charts in which nothing waits. @param {Session} me @param {Unsettled} listing @param {ReturnType<typeof pendingRequests>} requests */
+async function settle(me, { charts, settled, since, isWhole, records }, requests) {
+  const [arrivals, pending] = await Promise.all([arrivalsOf(me, records, isWhole), requests.catch(() => undefined)]);
+  const checked = grouped(records, ownerOf);
+  const waiting = new Set([...arrivals.waiting, ...(pending?.unsettled ?? checked.keys())]);
   const digests = charts
     .filter((it) => settled.has(it.digest) || (isListed(it, checked.get(it.owner)) && !waiting.has(it.owner)))
     .map((it) => it.digest)
     .slice(0, SETTLED_MAX);
   // Without this the same charts are only listed again.
   if (isWhole || digests.length !== settled.size || digests.some((it) => !settled.has(it)))
-    await updatePrivate(me, SETTLED, () => ({ since, digests })).catch(() => {});
+    await updatePrivate(me, SETTLED, () => ({ since, digests, hasRequests: true })).catch(() => {});
   return { patients: arrivals.patients, unchecked: arrivals.unchecked };
 }

@@ -4,8 +4,7 @@ import { queuePanel } from "../../approvals/queue.js";
 import { filled, h } from "../../dom.js";
 import { button } from "../../forms.js";
 import { markArrivalsSeen, retryArrivals } from "../../health/arrivals.js";
-import { unreadRows } from "../../messages/inbox.js";
-import { unseenRecords } from "../../messages/unread.js";
+import { incompleteNotice } from "../../missing-homes.js";
 import { alertRows } from "../../monitoring/alerts.js";
 import { actions, buttonLink, callout, deferred, faint, panel, rows, tag } from "../../parts.js";
 import { patientLabel } from "../../patient-label.js";
@@ -13,6 +12,7 @@ import { readPrivate, updatePrivate } from "../../private-store.js";
 import { recentReferrals } from "../../recent.js";
 import { referralRows } from "../../referrals.js";
 import { sentReferrals, sentRows } from "../../referrals-sent.js";
+import { requestList } from "../../requests/inbox.js";
 import { all } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { moment, t, writtenDay } from "../../texts.js";
@@ -40,8 +40,12 @@ const SEEN = "seen-bookings";
 const REFRESH_MS = 30_000;
 const RESULTS_SHOWN = 5;
 
+/** A list lacks the part of a hospital that cannot be reached, and then must not say that there is nothing. @param {string} none */
+const ifComplete = (none) =>
+  incompleteNotice.hasChildNodes() ? t("This part could not be checked completely.") : none;
+
 /** @param {Promise<HTMLLIElement[]>} loading @param {string} none */
-const listed = async (loading, none) => rows(await loading, (it) => it, none);
+const listed = async (loading, none) => rows(await loading, (it) => it, ifComplete(none));
 
 /** @type {Part[]} */
 const PARTS = [
@@ -54,21 +58,27 @@ const PARTS = [
   },
   {
     icon: "message",
-    title: t("Unread messages"),
-    state: async (me, { records }) => (await unseenRecords(me, await records)).map((it) => it.id),
-    content: async (me, { records }) => listed(unreadRows(me, await records), t("No unread messages.")),
+    title: t("Messages and requests"),
+    state: async (_, round) => {
+      const { own, ofColleagues, unchecked } = await round.requests;
+      return [[...own, ...ofColleagues].map(({ task, shown }) => [task, shown.length]), unchecked];
+    },
+    content: async (me, round) => {
+      const [pending, records] = await Promise.all([round.requests, round.records]);
+      return requestList(me, pending, records, ifComplete(t("No open messages or requests.")));
+    },
   },
   {
     icon: "people",
     title: t("Referrals"),
-    state: recentReferrals,
+    state: (me) => recentReferrals(me),
     content: (me) => listed(referralRows(me), t("No open referrals.")),
   },
   {
     icon: "people",
     title: t("Referrals that you sent"),
     state: sentReferrals,
-    content: (me) => listed(sentRows(me), t("No open referrals.")),
+    content: (me) => listed(sentRows(me), t("No referral that you sent is open.")),
   },
   { icon: "calendar", title: t("New bookings"), state: (me) => scheduleOf(me), content: newBookings },
   {
@@ -130,6 +140,7 @@ function livePart(me, part, first) {
 /** Patients with a critical result come first. @param {Session} me @param {Round} round */
 async function newResults(me, round) {
   const [{ patients, unchecked }, waiting] = await round.results;
+  const isComplete = unchecked === 0 && waiting?.length === 0;
   const patientRow = (/** @type {typeof patients[0]} */ { patient, records, results, more }) => {
     const shown = results.filter((it, at) => at < RESULTS_SHOWN || it.rank > 1);
     const count = more + results.length - shown.length;
@@ -148,8 +159,11 @@ async function newResults(me, round) {
   return [
     unchecked > 0 &&
       callout("warn", t("Records that have not been checked for results yet: {count}", { count: unchecked })),
-    rows(patients, patientRow, t("No new results in the last 30 days.")),
-    waiting.length > 0 &&
+    !waiting && callout("warn", t("This part could not be checked completely.")),
+    (patients.length > 0 || isComplete) &&
+      rows(patients, patientRow, ifComplete(t("No new results in the last 30 days."))),
+    waiting &&
+      waiting.length > 0 &&
       callout(
         "warn",
         t("New records wait for these patients' screening, and may include results. Ask them to open the portal."),
@@ -180,5 +194,5 @@ async function newBookings(me, { readable }) {
     );
   const bookingRow = (/** @type {Visit} */ it) =>
     scheduleRow(me, it, readable, isUpcoming(me, it) && step(t("Mark as seen"), () => mark(it)));
-  return rows(visits.filter(isNew), bookingRow, t("No new bookings."), VISITS_AT_ONCE);
+  return rows(visits.filter(isNew), bookingRow, ifComplete(t("No new bookings.")), VISITS_AT_ONCE);
 }

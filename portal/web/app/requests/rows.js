@@ -1,0 +1,25 @@
+// A request as a row of a list, and its state as a box.
+
+import { h } from "../dom.js";
+import { callout, link, row, tag } from "../parts.js";
+import { t } from "../texts.js";
+import { isOpen } from "./task.js";
+import { sentenceOf, stateTag, toneOf } from "./words.js";
+
+/** @import { Child } from "../dom.js" */
+/** @import { Session } from "../session.js" */
+/** @import { Task } from "./task.js" */
+
+/** @param {Session} me @param {string} patient @param {Task} task @param {string} title */
+export const requestRow = (me, patient, task, title, unread = 0) =>
+  row(
+    link(`#/messages/${patient}/${task.id}`, title),
+    [sentenceOf(me, task)],
+    isOpen(task) && task.isUrgent && tag(t("Urgent"), "warn"),
+    stateTag(task),
+    unread > 0 && tag(t("{count} unread", { count: unread })),
+  );
+
+/** @param {Session} me @param {Task} task @param {Child[]} more */
+export const stateBox = (me, task, ...more) =>
+  task.stage !== "informed" && callout(toneOf(task), h("p", {}, stateTag(task), " ", sentenceOf(me, task)), ...more);
