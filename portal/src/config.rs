@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::billing::Billing;
 use crate::codes::settings::Settings;
+use crate::help::Help;
 use crate::http::Url;
 
 const CODES_A_DAY: usize = 2_000;
@@ -54,6 +55,7 @@ pub struct Config {
 pub(crate) struct Tables {
     pub(crate) sms: Settings,
     pub(crate) billing: Option<Billing>,
+    pub(crate) help: Option<Help>,
 }
 
 /// A certificate that browsers trust, and its key; PEM.
@@ -171,8 +173,11 @@ fn parse(text: &str) -> Result<(Config, Tables), String> {
     let billing = |table| Ok(Billing::deserialize(table).map_err(one_line)?.checked()?);
     let billing = table.remove("billing").map(billing).transpose();
     let billing = billing.map_err(|error: String| format!("[billing]: {error}"))?;
+    let help = |table| Ok(Help::deserialize(table).map_err(one_line)?.checked()?);
+    let help = table.remove("help").map(help).transpose();
+    let help = help.map_err(|error: String| format!("[help]: {error}"))?;
     let config = Config::deserialize(toml::Value::Table(table)).map_err(one_line)?;
-    Ok((config, Tables { sms: sms.unwrap_or_default(), billing }))
+    Ok((config, Tables { sms: sms.unwrap_or_default(), billing, help }))
 }
 
 /// A type error quotes the string that was found.

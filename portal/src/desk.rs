@@ -72,6 +72,7 @@ pub(crate) async fn network(
         "languages": files::languages(),
         "country": portal.sms().country(),
         "billing": portal.billing,
+        "help": portal.help,
         "downtime": crate::downtime::has_reader(&portal),
         "outbox": portal.config.code_hook.is_none(),
         "now": SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis() as u64,

@@ -25,7 +25,8 @@ pub mod files;
 mod folder;
 pub mod handover;
 mod health;
-pub mod http;
+pub mod help;
+mod http;
 mod issuers;
 mod json_file;
 mod ledger;
@@ -88,6 +89,7 @@ pub trait Organisation: Send + Sync + 'static {
 pub struct Portal {
     config: Config,
     billing: Option<billing::Billing>,
+    help: Option<help::Help>,
     /// What `names.toml` said at the start. It is used for the names of organisations.
     display_names: BTreeMap<String, String>,
     /// Its own folder.
@@ -126,6 +128,7 @@ impl Portal {
         let sms = codes::sms::Sms::open(home, &config, tables.sms)?;
         Ok(Self {
             billing: tables.billing,
+            help: tables.help,
             // The staff directory reads the file again, and reports what is wrong with it.
             display_names: desk::display_names(home).unwrap_or_default(),
             folder: folder::Folder::open(dir, &config)?,

@@ -27,6 +27,7 @@ import { fetched, relayed } from "./wire/web.js";
  * @property {boolean} outbox whether codes stand on a page in place of being sent
  * @property {string | null} [country] the ISO code that is assumed for a phone number in local format
  * @property {{ payee: string, iban?: string | null, bic?: string | null, account?: string | null, link?: string | null } | null} [billing] how patients pay the portal's hospital. `account` is free text, for a bank without IBANs
+ * @property {{ phone: string, hours?: string | null, link?: string | null } | null} [help] how people reach the portal's hospital
  * @property {number} now milliseconds since 1970
  */
 /**

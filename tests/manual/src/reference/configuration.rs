@@ -39,7 +39,8 @@ const FILES: [File; 3] = [
         title: "portal.toml",
         introduction: "Configures an organisation's web portal. `carecord portal add` writes it. Paths are relative to the \
                        file. Run `carecord portal restart` after a change. The table `[sms]` is described under \
-                       [Send text messages](../operate/portal.md#send-text-messages), and `[billing]` under \
+                       [Send text messages](../operate/portal.md#send-text-messages), `[help]` under \
+                       [Show whom to call](../operate/portal.md#show-whom-to-call), and `[billing]` under \
                        [Show how to pay](../operate/portal.md#show-how-to-pay).",
         root: "Config",
         sources: &["portal/src/config.rs"],

@@ -13,6 +13,9 @@ use crate::state::{NetworkDir, read_text, replace_file};
 
 const ORGANISATION: &str = "HospitalA";
 
+/// The number is one of those that are reserved for fiction.
+const HELP: &str = "phone = \"+44 20 7946 0123\"\nhours = \"Monday to Friday, 8:00 to 18:00\"\n";
+
 /// Adds the portal and the settings that it lacks, and keeps those that it has. A running portal is stopped if they change.
 pub(crate) fn add_portal(dir: &NetworkDir) -> Outcome<Home> {
     let home = match Home::all(dir).into_iter().find(|home| home.organisation == ORGANISATION) {
@@ -20,8 +23,11 @@ pub(crate) fn add_portal(dir: &NetworkDir) -> Outcome<Home> {
         None => new_portal(dir)?,
     };
     let added_names = add_names(&home)?;
-    let added_billing = add_billing(&home)?;
-    if added_names || added_billing {
+    let payee = &data::catalogue().hospitals[ORGANISATION].name;
+    let billing = format!("payee = {payee:?}\naccount = \"Example Bank, account 0000 1234\"\n");
+    let added_billing = add_table(&home, "billing", &billing)?;
+    let added_help = add_table(&home, "help", HELP)?;
+    if added_names || added_billing || added_help {
         home.stop()?;
     }
     Ok(home)
@@ -67,15 +73,12 @@ fn add_names(home: &Home) -> Outcome<bool> {
     Ok(true)
 }
 
-fn add_billing(home: &Home) -> Outcome<bool> {
+fn add_table(home: &Home, name: &str, settings: &str) -> Outcome<bool> {
     let path = home.config_file();
     let text = read_text(&path)?;
-    if text.parse::<toml::Table>().is_ok_and(|table| table.contains_key("billing")) {
+    if text.parse::<toml::Table>().is_ok_and(|table| table.contains_key(name)) {
         return Ok(false);
     }
-    let payee = &data::catalogue().hospitals[ORGANISATION].name;
-    let billing =
-        format!("[billing]\npayee = {payee:?}\naccount = \"Example Bank, account 0000 1234\"\n");
-    replace_file(&path, format!("{text}\n{billing}").as_bytes())?;
+    replace_file(&path, format!("{text}\n[{name}]\n{settings}").as_bytes())?;
     Ok(true)
 }
