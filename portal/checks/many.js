@@ -18,7 +18,7 @@ await check(async (stage) => {
     };
     await Promise.all(Array.from({ length: AT_ONCE }, store));
     const patient = await stage.visitor("alice");
-    await patient.click("Documents");
+    await patient.go("#/records");
     await patient.sees(`Show more (${(count - 50).toLocaleString("en")} left)`);
     return { patient, seconds: (await patient.waited()) / 1000 };
   };

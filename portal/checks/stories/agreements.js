@@ -41,7 +41,7 @@ export async function family({ stage, alice, registrar, second }) {
   const notice = { ...urgently(name, "HospitalB"), guardianName: "Alice" };
   await registrar.submit("Propose a guardian", { ...pair, until, evidence, ...notice }, "Submit for approval");
   await approve(second, "Appoint a guardian", name, "Parental responsibility");
-  await alice.click("Family");
+  await (await alice.click("Home")).click("Family");
   await alice.shot("family-empty");
   await alice.click("Appoint a guardian");
   await alice.click("Accept");

@@ -26,7 +26,7 @@ export async function emergency(stage, results = 5) {
   );
 
   const patient = await stage.visitor("unconscious");
-  await patient.click("Patient card");
+  await (await patient.click("Home")).click("Patient card");
   const address = await scan(await patient.page.locator("svg.qr").first().screenshot());
   await withoutAuthorisation(stage, address);
 

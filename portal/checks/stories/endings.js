@@ -20,7 +20,7 @@ export async function endings({ stage, doctor }) {
   await doctor.go(`#/patient/${id}`);
   await doctor.sees(name);
   await doctor.submit("Add a document", { title: MISFILED, text: "Not theirs." }, "Add document");
-  await patient.click("Documents");
+  await patient.go("#/records");
   await patient.sees(MISFILED);
   await doctor.click("Documents");
   await doctor.click(MISFILED);

@@ -19,7 +19,7 @@ export async function notifications(stage) {
   await page.locator("header nav").first().waitFor();
   await (await patient.settled()).go("#/account");
   await turnOnTexts(patient);
-  const polled = page.waitForResponse((it) => it.request().postDataBuffer()?.includes("audit:ListActions"));
+  const polled = page.waitForResponse((it) => it.request().postDataBuffer()?.includes("consent:ListRequests"));
   await patient.click("Turn on browser notifications");
   await polled;
   await patient.shot("notifications-on");

@@ -295,7 +295,7 @@ async function disputing(cast) {
   await (await opened(witness, "#/together", "Appoint a guardian")).sees("The patient can object until");
   await witness.misses(/^Approve$/);
   const patient = await stage.visitor("erin");
-  await patient.misses("You are up to date");
+  await patient.sees("Needs your attention");
   await (await patient.click("Appoint a guardian")).sees("Gale Guardian");
   await patient.misses("Download the document");
   await patient.click("Object");

@@ -33,7 +33,7 @@ export async function issued({ stage, alice, doctor, registrar }) {
   }
   await alice.page.waitForTimeout(TRUST_MS);
   const held = async (kind, shot) => {
-    await alice.click("Health credentials");
+    await (await alice.go("#/")).click("Health credentials");
     await alice.sees(/^Valid$/);
     await alice.shot("passports");
     await alice.click(`${kind}: ${TITLE}`);
@@ -73,7 +73,7 @@ export async function passports(cast) {
   await guard.click("Verify");
   await guard.sees("Not valid: this credential was revoked.");
   await guard.shot("verify-revoked");
-  await cast.alice.click("Health credentials");
+  await (await cast.alice.go("#/")).click("Health credentials");
   await cast.alice.sees("Not valid");
 }
 
@@ -93,7 +93,7 @@ export async function shared({ alice }, titles, passcode) {
 
 export async function link(cast) {
   const { stage, alice } = cast;
-  await alice.click("Documents");
+  await alice.go("#/records");
   await alice.submit(
     "Add a document",
     { title: "Rash diary", text: stage.secret("It itches at night.") },

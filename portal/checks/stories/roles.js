@@ -116,7 +116,7 @@ async function emergencyRole({ stage, alice, registrar, second }) {
   const fields = { who: { label: "doctor-b" }, approver: { label: "HospitalA" } };
   await (await second.go("#/together")).submit("Authorise a clinician", fields, "Authorise");
   await approve(registrar, "Allow emergency or downtime access", "doctor-b");
-  await alice.click("Documents");
+  await alice.go("#/records");
   await alice.submit("Add a document", { title: "Blood group", text: "A positive" }, "Add document");
   const doctor = await stage.visitor("doctor-b");
   await doctor.go(`#/emergency/${await numberOf(alice)}`);

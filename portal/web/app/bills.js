@@ -20,9 +20,6 @@ import { all } from "./sdk.js";
 const DAY_SECONDS = 86_400;
 const QUERIES_AT_ONCE = 6;
 
-/** @param {Session} me */
-export const amountsOwed = async (me) => totalOf(await billsOf(me), me.now());
-
 /** Opens a record only to find the key to her account. @param {Session} me */
 export async function billsOf(me) {
   let hasFailed = Boolean(me.directory.incomplete);
@@ -44,6 +41,7 @@ export async function billsOf(me) {
     invoices: channels.flatMap((it) =>
       isPayer(me, it) && it.invoice && !it.paidPayee ? [{ ...it, amount: it.invoice.total }] : [],
     ),
+    paidVisits: channels.filter((it) => isPayer(me, it) && BigInt(it.paidPayee ?? 0) > 0n),
     hasFailed,
   };
 }

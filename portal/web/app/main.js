@@ -27,7 +27,7 @@ async function show(said) {
   if (turn !== asked) return;
   const heading = h("h1", { tabindex: -1, dir: "auto" }, title);
   // A title may tell of somebody's health, and browsers keep those of their tabs.
-  document.title = `${document.querySelector("header [aria-current]")?.textContent ?? t("Your health records")} · Carecord`;
+  document.title = `${document.querySelector("header [aria-current]")?.getAttribute("data-label") ?? t("Your health records")} · Carecord`;
   banner?.prepend(heading);
   main.classList.toggle("wide", Boolean(wide));
   filled(main, demoBar, banner ?? heading, filled(notice, said), incompleteNotice, ...content).ariaBusy = "false";
@@ -55,7 +55,7 @@ async function pageOf([name, ...parts], turn) {
     const [knownAs, page] = [me.name, await unlessOutage(me, composing, outagePage)];
     // A patient's name is in their records, so the first page may have found it.
     if (turn === asked && me.name !== knownAs) showHeader(me, name);
-    if (routes.money && !me.kept.usesToken && !askedForToken.has(me)) {
+    if (me.role !== "patient" && routes.money && !me.kept.usesToken && !askedForToken.has(me)) {
       askedForToken.add(me);
       // No page waits for the menu's entry "Wallet".
       me.usesToken().then(
@@ -63,6 +63,7 @@ async function pageOf([name, ...parts], turn) {
         () => askedForToken.delete(me),
       );
     }
+    if (me.role === "patient" && name && turn === asked) tellFeed(me, routes[name].under ?? name);
     if (me.role === "practitioner" && !name) preloadWorkspace();
     if (globalThis.Notification?.permission === "granted")
       import("./notifications.js").then(({ watch }) => watch(me)).catch(() => {});
@@ -71,6 +72,12 @@ async function pageOf([name, ...parts], turn) {
   if (Object.hasOwn(PUBLIC, name) || !me)
     return (await (Object.hasOwn(PUBLIC, name) ? PUBLIC[name] : PUBLIC["sign-in"])()).page(...parts);
   return { title: t("Page not found"), content: [h("p", {}, h("a", { href: "#/" }, t("Go to the home page")))] };
+}
+
+/** No page waits for this. After a failure its news only stays new. @param {import("./session.js").Session} me @param {string} menu */
+function tellFeed(me, menu) {
+  const shown = location.hash;
+  import("./feed/index.js").then(({ pageShown }) => pageShown(me, shown, menu)).catch(() => {});
 }
 
 /** @param {string} page */
@@ -138,8 +145,8 @@ keepPages();
 fetch("/api/network")
   .then((answer) => answer.json())
   .then(
-    ({ languages, demo }) => {
-      showFooter(languages);
+    ({ languages, help, demo }) => {
+      showFooter(languages, help);
       if (demo) import("./demo.js").then(({ showDemoBar }) => showDemoBar());
     },
     () => {},

@@ -28,6 +28,8 @@ export function showMissingHome(home) {
   );
 }
 
+export const hasMissingHomes = () => missing.size > 0;
+
 export function clearMissingHomes() {
   missing.clear();
   filled(incompleteNotice);

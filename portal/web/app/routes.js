@@ -6,8 +6,10 @@ import { t } from "./texts.js";
 /** @import { IconName } from "./icons.js" */
 /** @import { Session } from "./session.js" */
 /** @typedef {{ title: string, content: Child[], wide?: boolean, banner?: HTMLElement }} Page a banner takes in the title */
-/** @typedef {{ load(): Promise<{ page(me: Session, ...parts: string[]): Promise<Page> | Page }>, label?: string, icon?: IconName, under?: string }} Route with a label it is in the menu; `under` names the menu entry that it belongs to */
+/** @typedef {{ load(): Promise<{ page(me: Session, ...parts: string[]): Promise<Page> | Page }>, label?: string, icon?: IconName, under?: string }} Route `under` names the menu entry that it belongs to. One with a label and without that is in the menu */
 /** @typedef {() => Promise<{ page(...parts: string[]): Promise<Page> | Page }>} Public */
+
+const help = { load: () => import("./pages/help.js") };
 
 /** @type {Record<string, Public>} */
 export const PUBLIC = {
@@ -22,6 +24,7 @@ export const PUBLIC = {
   shared: () => import("./pages/shared.js"),
   trust: () => import("./pages/trust.js"),
   outbox: () => import("./pages/outbox.js"),
+  help: async () => ({ page: async () => (await help.load()).page() }),
 };
 
 /** Stands in for any page of a patient whose hospital is down. @param {Session} me @returns {Promise<Page>} */
@@ -43,6 +46,7 @@ const SHARED = {
   account: { label: t("Account"), icon: "user", load: () => import("./pages/account.js") },
 };
 const request = () => import("./pages/request.js");
+const entry = () => import("./requests/entry-page.js");
 const { record, money, studies, desk, nodes, account } = SHARED;
 
 /** @type {Record<string, Route>} */
@@ -61,20 +65,31 @@ const BY_ROLE = {
     messages: { label: t("Messages"), icon: "message", load: () => import("./pages/messages.js") },
     visits: { label: t("Visits"), icon: "calendar", load: () => import("./pages/patient/visits.js") },
     sharing: { label: t("Sharing"), icon: "shield", load: () => import("./pages/patient/sharing.js") },
-    records: { label: t("Documents"), icon: "file", load: () => import("./pages/patient/records.js") },
     insurance: { label: t("Bills"), icon: "bill", load: () => import("./pages/patient/insurance.js") },
-    monitoring: { label: t("Monitoring"), icon: "pulse", load: () => import("./pages/patient/monitoring.js") },
-    card: { label: t("Patient card"), icon: "qr", load: () => import("./pages/patient/card.js") },
-    passports: { label: t("Health credentials"), icon: "badge", load: () => import("./pages/patient/passports.js") },
-    family: { label: t("Family"), icon: "people", load: () => import("./pages/patient/family.js") },
-    studies: { label: t("Research"), icon: "study", load: () => import("./pages/patient/studies.js") },
-    money,
+    records: { under: "health", label: t("Documents"), icon: "file", load: () => import("./pages/patient/records.js") },
+    monitoring: {
+      under: "",
+      label: t("Monitoring"),
+      icon: "pulse",
+      load: () => import("./pages/patient/monitoring.js"),
+    },
+    card: { under: "", label: t("Patient card"), icon: "qr", load: () => import("./pages/patient/card.js") },
+    passports: {
+      under: "",
+      label: t("Health credentials"),
+      icon: "badge",
+      load: () => import("./pages/patient/passports.js"),
+    },
+    family: { under: "", label: t("Family"), icon: "people", load: () => import("./pages/patient/family.js") },
+    studies: { under: "", label: t("Research"), icon: "study", load: () => import("./pages/patient/studies.js") },
+    money: { ...money, under: "" },
     bill: { under: "insurance", load: () => import("./pages/patient/bill.js") },
     activity: { under: "sharing", load: () => import("./pages/patient/activity.js") },
     privacy: { under: "sharing", load: () => import("./pages/patient/privacy.js") },
     links: { under: "sharing", load: () => import("./pages/patient/links.js") },
-    ward: { under: "family", load: () => import("./pages/patient/ward.js") },
-    record: { ...record, under: "records" },
+    ward: { under: "", load: () => import("./pages/patient/ward.js") },
+    record: { ...record, under: "health" },
+    entry: { under: "health", load: entry },
     request: { under: "", load: request },
   },
   practitioner: {
@@ -90,6 +105,7 @@ const BY_ROLE = {
     claim: { under: "", load: withPlans(() => import("./pages/clinician/claim.js")) },
     messages: { under: "inbox", load: () => import("./pages/messages.js") },
     request: { under: "inbox", load: request },
+    entry: { under: "", load: entry },
     record,
   },
   insurer: {
@@ -122,7 +138,11 @@ const BY_ROLE = {
 };
 
 /** @param {string} role @returns {Record<string, Route>} */
-export const routesOf = (role) => ({ ...BY_ROLE[role], account });
+export const routesOf = (role) => ({ ...BY_ROLE[role], account, help });
+
+/** The address, icon and label of a patient's pages that are not in the menu. @param {string[]} names @returns {[string, IconName, string][]} */
+export const patientPages = (names) =>
+  names.map((name) => [`#/${name}`, BY_ROLE.patient[name].icon ?? "menu", BY_ROLE.patient[name].label ?? name]);
 
 /** Fetches a page's code before the user's role is known, unless the page depends on the role. @param {string} name */
 export function preload(name) {
@@ -136,7 +156,8 @@ export const preloadChart = () =>
     BY_ROLE.patient[""].load(),
     BY_ROLE.patient.health.load(),
     import("./health/model.js"),
-    import("./pages/patient/attention.js"),
+    import("./pages/patient/glance.js"),
+    import("./feed/view.js"),
   ]);
 
 /** The same for a clinician, while they look for a patient. */

@@ -1,6 +1,7 @@
 // What stands around every page: who is here, the menu, the language, and what just happened.
 
 import { filled, h, landmark } from "./dom.js";
+import { phoneLink } from "./help.js";
 import { icon } from "./icons.js";
 import { routesOf } from "./routes.js";
 import { t } from "./texts.js";
@@ -19,6 +20,8 @@ const brand = h(
   h("img", { src: "/icon.svg", alt: "", width: 28, height: 28 }),
   "Carecord",
 );
+/** @type {WeakMap<Session, Map<string, number>>} */
+const badges = new WeakMap();
 const offline = h("p", { class: "notice bad", role: "status" });
 
 /** @param {Session | undefined} me @param {string} here */
@@ -26,15 +29,40 @@ export function showHeader(me, here) {
   const who = me && h("span", { class: "who faint", dir: "auto" }, me.name);
   document.body.classList.toggle("signed-in", Boolean(me));
   filled(landmark("header"), brand, who, me && menu(me, here), offline);
+  if (me && badges.has(me)) drawBadges(me);
+}
+
+/** @param {Session} me @param {Map<string, number>} counts by menu entry */
+export function showBadges(me, counts) {
+  badges.set(me, counts);
+  drawBadges(me);
+}
+
+/** A badge describes its link, and is no part of the link's name. "More" has the sum of what it hides. @param {Session} me */
+function drawBadges(me) {
+  const countOf = (/** @type {Element} */ link) => badges.get(me)?.get(link.getAttribute("href")?.slice(2) ?? "") ?? 0;
+  const header = landmark("header");
+  const hidden = [...header.querySelectorAll(".more a")].reduce((sum, link) => sum + countOf(link), 0);
+  for (const entry of header.querySelectorAll("nav :is(a, button)")) {
+    const count = entry.localName === "a" ? countOf(entry) : hidden;
+    entry.querySelector(".badge")?.remove();
+    entry.ariaDescription = count ? t("{count} new", { count }) : null;
+    if (count) entry.append(h("span", { class: "badge", "aria-hidden": "true" }, `${count}`));
+  }
 }
 
 /** A sidebar on a wide screen. On a phone the first entries are tabs, and a button opens the others. @param {Session} me @param {string} here */
 function menu(me, here) {
   const routes = routesOf(me.role);
   const current = routes[here]?.under ?? here;
-  const links = Object.entries(routes).flatMap(([name, { label, icon: symbol }]) =>
-    label && symbol && isOffered(me, name)
-      ? h("a", { href: `#/${name}`, "aria-current": name === current && "page" }, icon(symbol), label)
+  const links = Object.entries(routes).flatMap(([name, { label, icon: symbol, under }]) =>
+    label && symbol && under === undefined && isOffered(me, name)
+      ? h(
+          "a",
+          { href: `#/${name}`, "aria-current": name === current && "page", "data-label": label },
+          icon(symbol),
+          label,
+        )
       : [],
   );
   const click = () => opener.setAttribute("aria-expanded", `${opener.ariaExpanded !== "true"}`);
@@ -61,8 +89,8 @@ export async function showConnection() {
   filled(offline, isOffline && t("You are offline. Anything in progress continues if the connection returns soon."));
 }
 
-/** @param {string[]} languages */
-export function showFooter(languages) {
+/** @param {string[]} languages @param {import("./help.js").Help | null} [help] */
+export function showFooter(languages, help) {
   const named = (/** @type {string} */ code) => new Intl.DisplayNames(code, { type: "language" }).of(code);
   const options = ["en", ...languages].map((code) =>
     h("option", { value: code, lang: code, selected: code === document.documentElement.lang }, named(code)),
@@ -78,7 +106,8 @@ export function showFooter(languages) {
     location.reload();
   };
   const choice = h("select", { name: "language", change }, options);
-  filled(landmark("footer"), h("label", {}, t("Language"), choice));
+  const contact = h("p", {}, h("a", { href: "#/help" }, t("Help and contact")), help && [" · ", phoneLink(help)]);
+  filled(landmark("footer"), contact, h("label", {}, t("Language"), choice));
 }
 
 /** Shows the page of an address anew, with a word about what happened. @param {Child} [said] @param {string} [address] */

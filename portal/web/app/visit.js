@@ -1,11 +1,8 @@
 // A user's visits and their state, for both patients and clinicians.
 
-import { unlessOlderPeer } from "../../../sdk/javascript/src/health/refusals.js";
 import { contractsFor } from "./acting.js";
 import { all, since } from "./sdk.js";
 import { go } from "./shell.js";
-import { locationText } from "./visits/locations.js";
-import { MODES, said } from "./words.js";
 
 /** @import { Channel, Match } from "./model.js" */
 /** @import { Session } from "./session.js" */
@@ -40,14 +37,6 @@ export async function visitsOf(me, whose = me.id, from = recently(me)) {
   const channels = visits.some((it) => it.channel) ? await all(me.contracts.channels.listMine) : [];
   const payments = new Map(channels.map((it) => [it.id, it]));
   return visits.map((visit) => ({ ...visit, payment: payments.get(visit.channel ?? "") }));
-}
-
-/** The patient's next confirmed visit. @param {Session} me */
-export async function nextVisit(me) {
-  const visit = (await scheduleOf(me).catch(unlessOlderPeer))?.find((it) => isUpcoming(me, it));
-  if (!visit) return undefined;
-  const address = visit.mode === "in-person" && (await locationText(me, visit));
-  return { at: visit.start, with: me.nameOf(visit.practitioner, visit.org), where: address || said(MODES, visit.mode) };
 }
 
 /** Confirmed, and not over. @param {Session} me @param {Visit} visit */

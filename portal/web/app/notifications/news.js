@@ -1,19 +1,18 @@
-// Whether something new has arrived. It only lists: no record is opened, and nothing is written to the audit log.
+// Whether something new has arrived. A patient's news is their feed. For staff it only lists, so that no access is logged.
 
-import { ownLog } from "../log-reading.js";
 import { recentCharts, recentFrom, recentReferrals } from "../recent.js";
-import { all, since } from "../sdk.js";
+import { all } from "../sdk.js";
 
 /** @import { Session } from "../session.js" */
-
-const ACTS = ["add", "addVersion", "request", "breakGlass", "startRecovery"];
-/** An entry is dated by its signer's clock, which may be behind. */
-const BACKDATED_SECONDS = 3600;
 
 /** Returns a function that tells whether there is news since its last call. Its first call finds none. @param {Session} me */
 export function newsOf(me) {
   const list =
-    me.role === "patient" ? patientEvents(me) : me.role === "auditor" ? () => auditorEvents(me) : clinicianEvents(me);
+    me.role === "patient"
+      ? () => patientEvents(me)
+      : me.role === "auditor"
+        ? () => auditorEvents(me)
+        : clinicianEvents(me);
   /** @type {Set<string> | undefined} */
   let seen;
   return async () => {
@@ -25,17 +24,10 @@ export function newsOf(me) {
   };
 }
 
-/** Reads the audit log from a little before the last call. @param {Session} me */
-function patientEvents(me) {
-  let checked = me.now();
-  return async () => {
-    const [from, now] = [checked - BACKDATED_SECONDS, me.now()];
-    const entries = await me.person.forPatient(me.id, (it) => all(since(from, ownLog(it))));
-    checked = now;
-    return entries
-      .filter((it) => ACTS.includes(it.kind) && it.actor !== me.id && it.decision === "permit")
-      .map((it) => it.tx);
-  };
+/** @param {Session} me */
+async function patientEvents(me) {
+  const { tasks, news } = await (await import("../feed/index.js")).feedOf(me);
+  return [...tasks, ...news].map(({ id, state }) => `${id} ${state}`);
 }
 
 /** @param {Session} me */

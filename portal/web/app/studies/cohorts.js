@@ -11,10 +11,18 @@ import { t } from "../texts.js";
 /** @import { Pool } from "../model.js" */
 /** @import { Session } from "../session.js" */
 
+/** Those that the patient has joined or can join. @param {Session} me */
+async function cohortsOf(me) {
+  const [pools, joined] = await Promise.all([all(me.contracts.questions.pools), all(me.contracts.questions.joined)]);
+  return { joined, shown: pools.filter((it) => joined.includes(it.id) || isOpen(me, it)) };
+}
+
+/** @param {Session} me */
+export const hasCohorts = async (me) => (await cohortsOf(me)).shown.length > 0;
+
 /** @param {Session} me */
 export async function cohorts(me) {
-  const [pools, joined] = await Promise.all([all(me.contracts.questions.pools), all(me.contracts.questions.joined)]);
-  const shown = pools.filter((it) => joined.includes(it.id) || isOpen(me, it));
+  const { joined, shown } = await cohortsOf(me);
   return panel(
     { icon: "people", title: t("Research cohorts") },
     h(

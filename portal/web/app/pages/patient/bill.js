@@ -2,18 +2,21 @@
 
 import { linesOf, owed, unreadable } from "../../bills/claims.js";
 import { howToPay } from "../../bills/paying.js";
+import { whomToAsk } from "../../bills/questions.js";
 import { billsOf } from "../../bills.js";
 import { claimName, isFinal, serviceNames } from "../../claim.js";
 import { claimFacts, historyCard, lineTable } from "../../claims/explanation.js";
 import { h } from "../../dom.js";
-import { actions, callout, card, faint, link } from "../../parts.js";
+import { actions, buttonLink, callout, card, faint, link } from "../../parts.js";
 import { t } from "../../texts.js";
 import { Mistake } from "../../trouble.js";
 
-/** @param {import("../../session.js").Session} me @param {string} id */
-export async function page(me, id) {
+/** @param {import("../../session.js").Session} me @param {string} id @param {string} [part] */
+export async function page(me, id, part) {
   await me.learnNames();
-  const bill = (await billsOf(me)).bills.find((it) => it.claim.id === id);
+  const found = await billsOf(me);
+  if (part === "receipt") return (await import("../../bills/receipt.js")).receiptPage(me, found, id);
+  const bill = found.bills.find((it) => it.claim.id === id);
   if (!bill) throw new Mistake(t("The bill could not be opened."));
   const [{ claim, explanation }, lines] = [bill, await linesOf(bill)];
   const help = isFinal(bill)
@@ -25,7 +28,10 @@ export async function page(me, id) {
     title: claimName(claim, explanation),
     wide: true,
     content: [
-      actions(link("#/insurance", t("All bills"))),
+      actions(
+        link("#/insurance", t("All bills")),
+        explanation && isFinal(bill) && buttonLink(`#/bill/${id}/receipt`, t("Receipt")),
+      ),
       explanation && [
         isFinal(bill) && card(t("Left to pay"), h("div", { class: "long-table" }, owed(me, bill))),
         howToPay(me, bill),
@@ -46,6 +52,7 @@ export async function page(me, id) {
             historyCard(me, explanation),
           ]
         : callout("warn", t("The amounts of this claim are not available here. Ask the insurer for them.")),
+      whomToAsk(me, bill),
     ],
   };
 }

@@ -2,14 +2,16 @@
 
 import { actsAlone } from "../../acting.js";
 import { queuePanel } from "../../approvals/queue.js";
-import { addForm, chartOf, oneLine, timeline } from "../../chart.js";
+import { addForm, chartOf, oneLine } from "../../chart.js";
 import { h } from "../../dom.js";
 import { button, field, form } from "../../forms.js";
+import { documentList } from "../../health/document-rows.js";
 import { healthIn } from "../../health/load.js";
 import { patientField, patientFrom } from "../../identity/patient-field.js";
 import { identitiesOf } from "../../identity.js";
 import { actions, callout, deferred, empty, faint, folded, icon, link, panel, row, rows, tiles } from "../../parts.js";
 import { all } from "../../sdk.js";
+import { searchBox } from "../../search/box.js";
 import { go } from "../../shell.js";
 import { day, t } from "../../texts.js";
 import { carersPanel, isCarersPermit } from "./carers.js";
@@ -165,7 +167,7 @@ async function wardPage(me, { patient: ward, mayWrite, guardianship }) {
       guardianship?.powers.includes("consent") && deferred(screeningPanel(me, ward, chart)),
       h("h2", {}, icon("file"), t("Documents")),
       mayWrite && folded(t("Add a document"), addForm(me, ward)),
-      ...timeline(me, chart, t("There are no records that you may open.")),
+      chart.length > 0 ? deferred(documentsOf(me, ward, chart)) : faint(t("There are no records that you may open.")),
       guardianship?.powers.includes("records") &&
         actions(
           button(t("Unlock older records"), () => unlock(me, ward, t("You can open their older records.")).then(go)),
@@ -173,4 +175,10 @@ async function wardPage(me, { patient: ward, mayWrite, guardianship }) {
       permissions,
     ],
   };
+}
+
+/** @param {Session} me @param {string} ward @param {import("../../sdk.js").Listed[]} chart */
+async function documentsOf(me, ward, chart) {
+  const health = await healthIn(me, ward, chart);
+  return h("div", { class: "stack" }, searchBox(health), ...documentList(health));
 }

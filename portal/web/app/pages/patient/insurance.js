@@ -6,7 +6,7 @@ import { billsOf, instalmentsOf, isAgreed, totalOf } from "../../bills.js";
 import { benefitFacts } from "../../claims/explanation.js";
 import { h } from "../../dom.js";
 import { longTable } from "../../long-table.js";
-import { buttonLink, callout, deferred, empty, faint, panel, tag } from "../../parts.js";
+import { buttonLink, callout, deferred, empty, faint, link, panel, tag } from "../../parts.js";
 import { day, money, t } from "../../texts.js";
 import { told } from "../../trouble.js";
 import { billedFor } from "../../visits/labels.js";
@@ -22,7 +22,7 @@ export async function page(me) {
     billsOf(me),
     insurerAccess(me).catch((error) => callout("warn", told(error))),
   ]);
-  await me.lookUp(found.invoices.map((it) => it.payee));
+  await me.lookUp([...found.invoices, ...found.paidVisits].map((it) => it.payee));
   return {
     title: t("Bills"),
     wide: true,
@@ -31,7 +31,8 @@ export async function page(me) {
         callout("warn", t("Some bills could not be loaded, so this page is incomplete. Try again later.")),
       totalCard(found, me.now()),
       found.invoices.length > 0 && invoiceCard(me, found.invoices),
-      claimCard(me, found.bills),
+      (found.bills.length > 0 || !found.hasFailed) && claimCard(me, found.bills),
+      found.paidVisits.length > 0 && paidVisitCard(me, found.paidVisits),
       panel({ icon: "shield", title: t("Insurance cover") }, deferred(cover(me, found))),
       found.plans.map((it) => planCard(me, it)),
       access,
@@ -88,6 +89,20 @@ function invoiceCard(me, invoices) {
       [money(it.amount, it.currency), it.invoice && h("small", {}, billedFor(it.invoice, it.currency))],
     ]),
     faint(t("An invoice is paid from your deposit, and the rest is returned to you.")),
+  );
+}
+
+/** @param {Session} me @param {Bills["paidVisits"]} payments */
+function paidVisitCard(me, payments) {
+  const title = t("Paid visits");
+  const newestFirst = payments.toSorted((a, b) => b.opened - a.opened);
+  return panel(
+    { icon: "check", title },
+    longTable(title, [t("Booked on"), t("Clinician"), t("Amount")], newestFirst, (payment) => [
+      day(payment.opened),
+      me.nameOf(payment.payee),
+      [money(payment.paidPayee ?? 0, payment.currency), " ", link(`#/bill/${payment.id}/receipt`, t("Receipt"))],
+    ]),
   );
 }
 

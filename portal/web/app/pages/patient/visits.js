@@ -83,7 +83,7 @@ function upcoming(me, visits, health) {
       callout("warn", t("Parts of your chart are missing, so visits that a hospital has booked may be missing too.")),
     both.length
       ? rows(both, (it) => it.row(), "", VISITS_AT_ONCE)
-      : empty("calendar", t("No upcoming visits"), t("Book a visit with a doctor of your choice.")),
+      : !isIncomplete && empty("calendar", t("No upcoming visits"), t("Book a visit with a doctor of your choice.")),
   ];
 }
 

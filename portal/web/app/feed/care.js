@@ -1,0 +1,92 @@
+// The feed's items about care in progress: requests and messages, visits, and bills.
+
+import { grouped } from "../../../../sdk/javascript/src/health/chart.js";
+import { unlessOlderPeer } from "../../../../sdk/javascript/src/health/refusals.js";
+import { billsOf, totalOf } from "../bills.js";
+import { claimName, STATES } from "../claim.js";
+import { markSeen, sortOut, unseenRecords } from "../messages/unread.js";
+import { requestsOf } from "../requests/index.js";
+import { apart, moment, t } from "../texts.js";
+import { scheduleOf } from "../visit.js";
+
+/** @import { Bill } from "../bills.js" */
+/** @import { Group, Item, Reading } from "./items.js" */
+
+/** Messages, refills, corrections and referrals. @param {Reading} reading @returns {Promise<Item[]>} */
+export async function requests({ health, markIncomplete }) {
+  const found = await requestsOf(health);
+  if (!found.isComplete) markIncomplete();
+  /** @type {Item[]} */
+  const items = [];
+  for (const { id, kind, title, href, text, state, changed, unread, needsPatient, hasFallenBack } of found.requests) {
+    const unreadText = unread === 1 ? t("An unread message") : t("{count} unread messages", { count: unread });
+    const item = { title: apart(title), details: [unread > 0 && unreadText, text], href, menu: "messages" };
+    if (unread > 0 || needsPatient) items.push({ ...item, id: `${id} ${state} ${changed}`, icon: "message" });
+    else if (kind === "referral") items.push({ ...item, id: `referral ${id}`, state, icon: "people" });
+    // Otherwise a conversation changes only by a message, which is unread, or by the patient's own act.
+    else if (hasFallenBack) items.push({ ...item, id: `passed on ${id}`, state: "", icon: "message" });
+  }
+  return items;
+}
+
+/** Messages in the charts of people for whom the user acts. Only a chart with an unseen record is accessed. @param {Reading} reading @returns {Promise<Item[]>} */
+export async function familyMessages({ health: { me }, markIncomplete }) {
+  await me.learnLabels();
+  if (!Object.keys(me.labels).length) return [];
+  const records = (await me.readable()).filter((record) => me.labels[record.owner]);
+  const { messages, others, unknown } = await sortOut(me, await me.withCards(await unseenRecords(me, records)));
+  if (unknown) markIncomplete();
+  if (others.length) await markSeen(me, records, others).catch(() => {});
+  return [...grouped(messages, (message) => message.owner)].map(([patient, unread]) => ({
+    id: `family ${unread.map((message) => message.id)}`,
+    icon: "message",
+    title: t("Messages for {name}", { name: me.nameOf(patient) }),
+    details: [t("{count} unread", { count: unread.length })],
+    href: `#/messages/${patient}`,
+  }));
+}
+
+/** Visits that were booked in the portal. Those that a hospital booked are entries of the chart. @param {Reading} reading @returns {Promise<Item[]>} */
+export async function visits({ health: { me } }) {
+  const schedule = (await scheduleOf(me).catch(unlessOlderPeer)) ?? [];
+  /** @type {Item[]} */
+  const items = [];
+  for (const { id, status, start, end, practitioner, org } of schedule) {
+    if (end <= me.now()) continue;
+    const when = { moment: moment(start) };
+    const item = /** @type {const} */ ({ id: `visit ${id}`, icon: "calendar", href: "#/visits", menu: "visits" });
+    const details = [apart(me.nameOf(practitioner, org))];
+    if (status === "accepted" && me.now() < start)
+      items.push({ ...item, details, title: t("Confirm your visit on {moment}", when) });
+    if (status === "released")
+      items.push({ ...item, details, state: status, title: t("The doctor cancelled your visit on {moment}", when) });
+  }
+  return items;
+}
+
+/** @type {Group} */
+const CLAIMS = { href: "#/insurance", title: () => t("News about your bills") };
+
+/** @param {Reading} reading @returns {Promise<Item[]>} */
+export async function bills({ health: { me }, markIncomplete }) {
+  const found = await billsOf(me);
+  if (found.hasFailed) markIncomplete();
+  const { amounts, isIncomplete } = totalOf(found, me.now());
+  const items = found.bills.map(claimNews);
+  if (!amounts.length) return items;
+  const amount = amounts.join(" + ");
+  const details = [isIncomplete && t("Some amounts are not known yet.")];
+  const title = t("You owe {amount}", { amount });
+  return [{ id: `owed ${amount}`, icon: "bill", title, details, href: "#/insurance", menu: "insurance" }, ...items];
+}
+
+/** @param {Bill} bill @returns {Item} */
+const claimNews = ({ claim, state, waiting, explanation }) => ({
+  id: `claim ${claim.id}`,
+  state: JSON.stringify([state, waiting, claim.outcome]),
+  icon: "bill",
+  title: `${claimName(claim, explanation)} (${STATES[waiting && state === "adjudicated" ? "submitted" : state]})`,
+  href: `#/bill/${claim.id}`,
+  menu: "insurance",
+  group: CLAIMS,
+});

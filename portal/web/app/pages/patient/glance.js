@@ -1,0 +1,102 @@
+// Home's glance at a patient's health: the next visit, the latest results, and the medicines.
+
+import { unlessOlderPeer } from "../../../../../sdk/javascript/src/health/refusals.js";
+import { h } from "../../dom.js";
+import { appointmentsOf, bookingTag, startOf, whenBooked } from "../../health/appointments.js";
+import { shownName } from "../../health/names.js";
+import { gapsIn } from "../../health/notices.js";
+import { flagOf } from "../../health/tags.js";
+import { medicationsOf, TOPICS } from "../../health/topics.js";
+import { dateOf, headline, SHORT_CHARS_MAX } from "../../health/values.js";
+import { actions, buttonLink, faint, link, panel, row, rows } from "../../parts.js";
+import { apart, moment, t, writtenDay } from "../../texts.js";
+import { isUpcoming, scheduleOf } from "../../visit.js";
+import { locationText } from "../../visits/locations.js";
+import { MODES, said } from "../../words.js";
+
+/** @import { Health } from "../../health/load.js" */
+/** @import { Entry } from "../../health/model.js" */
+
+const VISITS_SHOWN = 2;
+const RESULTS_SHOWN = 3;
+const MEDICINES_SHOWN = 4;
+
+/** A topic without entries has no card, so no card claims that there are none. @param {Health} health */
+export const glance = async (health) =>
+  h("div", { class: "glance" }, await nextVisits(health), latestResults(health), medicines(health));
+
+/** @param {Health} health */
+async function nextVisits(health) {
+  const bookedHere = await portalVisits(health).catch(() => undefined);
+  const bookedByHospitals = appointmentsOf(health)
+    .filter((entry) => entry.statusCode !== "cancelled")
+    .map((entry) => ({
+      start: startOf(entry),
+      row: row(h("strong", {}, whenBooked(entry)), [apart(entry.name), apart(entry.booking.place)], bookingTag(entry)),
+    }));
+  const next = [...(bookedHere ?? []), ...bookedByHospitals].sort((a, b) => a.start - b.start).slice(0, VISITS_SHOWN);
+  const isComplete = bookedHere !== undefined && gapsIn(health, /^(Appointment|Encounter)/).length === 0;
+  return panel(
+    { icon: "calendar", title: t("Next visit"), more: link("#/visits", t("All visits")) },
+    next.length > 0 && rows(next, (visit) => visit.row, ""),
+    !isComplete && faint(t("Not all visits could be read.")),
+    isComplete && next.length === 0 && faint(t("No upcoming visits")),
+    next.length === 0 && actions(buttonLink("#/visits/book", t("Book a visit"))),
+  );
+}
+
+/** @param {Health} health */
+async function portalVisits({ me }) {
+  const schedule = (await scheduleOf(me).catch(unlessOlderPeer)) ?? [];
+  const next = schedule.filter((visit) => isUpcoming(me, visit)).slice(0, VISITS_SHOWN);
+  const described = next.map(async (visit) => {
+    const address = visit.mode === "in-person" && (await locationText(me, visit));
+    const details = [apart(me.nameOf(visit.practitioner, visit.org)), apart(address || said(MODES, visit.mode))];
+    return { start: visit.start, row: row(h("strong", {}, moment(visit.start)), details) };
+  });
+  return Promise.all(described);
+}
+
+/** Of one day's results, those outside their range come first. @param {Health} health */
+function latestResults({ chart }) {
+  const dayOf = (/** @type {Entry} */ entry) => dateOf(entry).slice(0, 10);
+  const results = chart.results
+    .flatMap((series) => series.latest)
+    .filter((entry) => entry.value && !entry.isAnswer && dateOf(entry))
+    .sort((a, b) => dayOf(b).localeCompare(dayOf(a)) || Number(b.isAbnormal) - Number(a.isAbnormal));
+  return (
+    results.length > 0 &&
+    panel(
+      { icon: TOPICS.results.icon, title: t("Latest results"), more: link("#/health/results", t("All results")) },
+      rows(results.slice(0, RESULTS_SHOWN), resultRow, ""),
+    )
+  );
+}
+
+/** A text that is cut could say the opposite, so a long one is left to its own page. @param {Entry} entry */
+function resultRow(entry) {
+  const value = headline(entry).join(" ").trim();
+  const shown = value.length <= SHORT_CHARS_MAX && h("strong", { dir: "auto" }, value);
+  return row(h("bdi", {}, shownName(entry)), [writtenDay(dateOf(entry))], shown, flagOf(entry));
+}
+
+/** Names only: a dose belongs beside the warnings of its own page. @param {Health} health */
+function medicines({ chart }) {
+  const current = medicationsOf(chart).current.filter(
+    (entry) => entry.statusCode === "active" && !entry.isDenial && !entry.isProposal,
+  );
+  const names = [...new Set(current.map(shownName))];
+  const rest = names.length - MEDICINES_SHOWN;
+  return (
+    names.length > 0 &&
+    panel(
+      {
+        icon: TOPICS.medications.icon,
+        title: t("Listed as active"),
+        more: link("#/health/medications", t("All medications")),
+      },
+      rows(names.slice(0, MEDICINES_SHOWN), (name) => row(h("bdi", {}, name), []), ""),
+      rest > 0 && faint(t("and {count} more", { count: rest })),
+    )
+  );
+}
