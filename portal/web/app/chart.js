@@ -1,12 +1,12 @@
-// A patient's records as their owner and their clinicians see them: the timeline, and the form that adds to it.
+// A patient's records as their owner and their clinicians see them: their order, titles and marks, and the form that adds one.
 
-import { filled, h } from "./dom.js";
+import { h } from "./dom.js";
 import { isReplaced } from "./entries/replacing.js";
 import { choice, field, form, lines } from "./forms.js";
+import { shownTitle } from "./health/stored-titles.js";
 import { titlesRevision } from "./health/titles.js";
-import { faint, link, row, rows, tag } from "./parts.js";
+import { link, row, rows, tag } from "./parts.js";
 import { all, CONTENT_BYTES_MAX, utf8 } from "./sdk.js";
-import { inside, plain } from "./search.js";
 import { go } from "./shell.js";
 import { apart, day, isoDay, t } from "./texts.js";
 import { Mistake } from "./trouble.js";
@@ -80,7 +80,7 @@ export const marksOf = (record, chart = []) => [
 
 /** @param {Listed} record */
 export const titleOf = (record) =>
-  record.card?.title ?? t("Untitled document from {day}", { day: day(record.created) });
+  record.card ? shownTitle(record.card) : t("Untitled document from {day}", { day: day(record.created) });
 
 /** @param {Session} me @param {Listed} record @param {Listed[]} [chart] */
 export function recordRow(me, record, chart) {
@@ -91,31 +91,13 @@ export function recordRow(me, record, chart) {
 
 /** @param {Session} me @param {Listed[]} chart @param {string} none */
 export function timeline(me, chart, none) {
-  const [documents, found] = [chart.filter(isDocument), h("div", { class: "card" })];
-  const show = (/** @type {Listed[]} */ some, /** @type {string} */ otherwise, unread = 0, unopened = 0) =>
-    filled(
-      found,
-      rows(some, (record) => recordRow(me, record, chart), otherwise),
-      unread > 0 && faint(t("Images, PDFs and large files that were not searched: {count}", { count: unread })),
-      unopened > 0 &&
-        faint(t("Documents that could not be opened and were not searched: {count}", { count: unopened })),
-    );
-  const input = (/** @type {Event} */ event) => {
-    const words = plain(/** @type {HTMLInputElement} */ (event.target).value.trim());
-    const fits = (/** @type {Listed} */ { card }) =>
-      plain(`${card?.title} ${card?.source} ${said(ALL_KINDS, card?.kind)}`).includes(words);
-    show(documents.filter(fits), words ? t("No title matches your search.") : none);
-  };
-  const help = t(
-    "Titles are filtered as you type. A full-text search opens each document, which the access log records.",
-  );
-  const search = field(t("Search"), "search", { type: "search", input }, help);
-  const deeply = form([search], t("Search the full text"), async (typed) => {
-    const { found, unread, unopened } = await inside(me, documents, typed.text("search"));
-    show(found, t("No document matches your search."), unread, unopened);
-  });
-  show(documents, none);
-  return [documents.length > 0 && deeply, found];
+  return [
+    h(
+      "div",
+      { class: "card" },
+      rows(chart.filter(isDocument), (record) => recordRow(me, record, chart), none),
+    ),
+  ];
 }
 
 /** @param {Session} me @param {string} patient */

@@ -1,40 +1,12 @@
-// Searching inside records. They are sealed, so each is opened here, and stands in its patient's trail.
+// The text of a whole record, in which the privacy page looks for a subject.
 
 import { plainText } from "./files.js";
 import { jsonIn, list, object, text, unbase64 } from "./sdk.js";
-import { t } from "./texts.js";
-import { Mistake } from "./trouble.js";
+import { plain } from "./search/match.js";
 
-/** @import { Bytes, Json, Listed } from "./sdk.js" */
-/** @import { Session } from "./session.js" */
+/** @import { Bytes, Json } from "./sdk.js" */
 
-const RECORDS_MAX = 500;
-const BYTES_MAX = 4 << 20;
-
-/** Without case and accents. @param {string} text */
-export const plain = (text) => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
-
-/** Those in which one resource, or the text, has all the words; how many are neither, and how many do not open. @param {Session} me @param {Listed[]} records @param {string} typed */
-export async function inside(me, records, typed) {
-  if (records.length > RECORDS_MAX)
-    throw new Mistake(
-      t("Full-text search is limited to {count} records. Search the titles instead.", { count: RECORDS_MAX }),
-    );
-  const [words, searched] = [
-    plain(typed).split(/[\s|]+/),
-    records.filter((it) => it.status === "active" && it.size <= BYTES_MAX),
-  ];
-  const [found, read] = [new Set(), new Set()];
-  let unopened = 0;
-  for await (const opened of me.person.records.openMany(searched, me.purpose)) {
-    if (opened.error) unopened++;
-    const passages = opened.error ? undefined : passagesOf(opened.content);
-    if (!passages) continue;
-    read.add(opened.id);
-    if (passages.some((it) => words.every((word) => it.includes(word)))) found.add(opened.id);
-  }
-  return { found: records.filter((it) => found.has(it.id)), unread: records.length - read.size - unopened, unopened };
-}
+export { plain };
 
 /** The plain text of each resource, or of the whole file. Nothing if it is not text. @param {Bytes | undefined} content */
 export function passagesOf(content) {

@@ -4,18 +4,22 @@ import { zipArchive } from "../../../../sdk/javascript/src/formats/archive.js";
 import { safeExtension } from "../../../../sdk/javascript/src/formats/file-names.js";
 import { chartOf, recordDay, titleOf } from "../chart.js";
 import { h } from "../dom.js";
-import { download, faint } from "../parts.js";
+import { download, faint, panel } from "../parts.js";
 import { CONTENT_BYTES_MAX, utf8 } from "../sdk.js";
 import { day, t, writtenDay } from "../texts.js";
 import { Mistake } from "../trouble.js";
+import { wholeList } from "./lists.js";
 import { healthOf } from "./load.js";
+import { missing, sources } from "./notices.js";
 import { readableCopy } from "./readable.js";
 import { summary } from "./summary.js";
+import { TOPICS } from "./topics.js";
 
 /** @import { Child } from "../dom.js" */
 /** @import { Bytes, Listed } from "../sdk.js" */
 /** @import { Session } from "../session.js" */
 /** @import { Health } from "./load.js" */
+/** @import { Entry } from "./model.js" */
 
 const ARCHIVE_BYTES_MAX = 1 << 30;
 const ARCHIVE_FILES_MAX = 60_000;
@@ -25,10 +29,10 @@ const PAGE_POLICY = "default-src 'none'; style-src 'unsafe-inline'; img-src data
 const STYLES = ["/style.css", "/styles/health.css"];
 
 /** With the patient's name, and with nothing that needs a click. @param {Health} health @param {Child[]} content */
-export function printable(health, content = summary({ health })) {
+function printable(health, content) {
   const { name = health.me.name, birthDate } = health.chart.patient;
   const about = [
-    birthDate && t("Born {day}", { day: writtenDay(birthDate) }),
+    birthDate ? t("Born {day}", { day: writtenDay(birthDate) }) : t("Date of birth not recorded"),
     t("Summary of {day}", { day: day(health.me.now()) }),
   ];
   const heading = [h("h2", { dir: "auto" }, name), faint(about.filter(Boolean).join(" · "))];
@@ -36,6 +40,26 @@ export function printable(health, content = summary({ health })) {
   for (const anchor of whole.querySelectorAll('a[href^="#"]')) anchor.replaceWith(...anchor.childNodes);
   for (const fold of whole.querySelectorAll(".callout.warn details, .more-details")) fold.toggleAttribute("open", true);
   return whole;
+}
+
+/** @param {Health} health */
+export const printedSummary = (health) => printable(health, [...summary({ health }), vaccinations(health)]);
+
+/** @param {Health} health */
+export const printedVaccinations = (health) =>
+  printable(health, [missing(health, TOPICS.immunisations.types), vaccinations(health), ...sources(health)]);
+
+/** A dose that was refused or not given must not pass for one that was, so it is listed apart. @param {Health} health */
+function vaccinations(health) {
+  const all = health.chart.immunizations;
+  const isGiven = (/** @type {Entry} */ entry) =>
+    entry.type === "Immunization" && entry.statusCode === "completed" && !entry.isDenial;
+  const others = all.filter((entry) => !isGiven(entry));
+  return panel(
+    TOPICS.immunisations,
+    wholeList({ health }, all.filter(isGiven), t("The available records have no vaccination that was given.")),
+    others.length > 0 && [h("h3", {}, t("Not recorded as given")), wholeList({ health }, others)],
+  );
 }
 
 /** One HTML file that opens without the portal. @param {string} title @param {HTMLElement} content */
@@ -47,9 +71,8 @@ async function webPage(title, content) {
   return `<!DOCTYPE html><html lang="${document.documentElement.lang}">${head}${style}${body}</html>`;
 }
 
-/** @param {Health} health */
-export const downloadSummary = async (health) =>
-  download(`${t("Health summary")}.html`, await webPage(t("Health summary"), printable(health)));
+/** @param {string} title @param {HTMLElement} content */
+export const downloadPage = async (title, content) => download(`${title}.html`, await webPage(title, content));
 
 /** @param {Session} me @param {Map<string, { name: string, content: Bytes }>} records by id */
 async function readableFiles(me, records) {

@@ -1,13 +1,17 @@
-// Past visits, the newest first, each with its note first.
+// Past visits, the newest first, each with what changed and its note.
 
 import { recordDay, titleOf } from "../chart.js";
 import { h } from "../dom.js";
 import { noteText, plainText } from "../files.js";
 import { actions, deferred, faint, link, onDemand, panel, rows } from "../parts.js";
+import { entryActions } from "../requests/entry.js";
 import { t, writtenDay } from "../texts.js";
 import { appointmentsOf } from "./appointments.js";
+import { visitChanges } from "./changes-view.js";
 import { contentsOf } from "./contents.js";
+import { filesOf } from "./document-list.js";
 import { entryBody, entryRow, recordAddress } from "./entry.js";
+import { shownName } from "./names.js";
 import { missing } from "./notices.js";
 import { allEntries, TOPICS } from "./topics.js";
 import { dateOf } from "./values.js";
@@ -31,7 +35,7 @@ export const pastVisits = (health) =>
 
 /** The newest note is unfolded. False if there is neither a visit nor a note. @param {ChartView} view */
 export function visitList(view) {
-  const items = [...chartItems(view), ...view.health.unstructured.map((it) => documentItem(view, it))];
+  const items = [...chartItems(view), ...filesOf(view.health).map((it) => documentItem(view, it))];
   const time = (date = "") => Date.parse(date) || 0;
   items.sort((a, b) => time(b.date) - time(a.date));
   const [newest] = items.filter((it) => it.noted !== undefined).sort((a, b) => time(b.noted) - time(a.noted));
@@ -71,7 +75,7 @@ function chartItems(view) {
       .filter((it) => !visitOf(it))
       .map((it) => ({
         date: dateOf(it),
-        title: it.name,
+        title: shownName(it),
         noted: hasText(it) ? dateOf(it) : undefined,
         body: () => noteBody(view, it),
       })),
@@ -81,20 +85,31 @@ function chartItems(view) {
 /** @param {ChartView} view @param {Entry} visit @param {Entry[]} notes @param {Entry[]} others @returns {Item} */
 const visitItem = (view, visit, notes, others) => ({
   date: dateOf(visit),
-  title: visit.name,
+  title: shownName(visit),
   noted: notes.filter(hasText).map((it) => dateOf(it) || dateOf(visit))[0],
-  body: () => [
-    notes.length ? notes.flatMap((it) => noteBody(view, it)) : faint(t("There is no note for this visit.")),
-    entryBody(view, visit),
-    others.length > 0 &&
-      onDemand(t("Results and other entries from this visit ({count})", { count: others.length }), () =>
-        rows(others, (it) => entryRow(view, it), ""),
-      ),
-  ],
+  body: () => visitBody(view, visit, notes, others),
 });
 
+/** @param {ChartView} view @param {Entry} visit @param {Entry[]} notes @param {Entry[]} others */
+function visitBody(view, visit, notes, others) {
+  const changes = visitChanges(view.health, visit);
+  const rest = others.filter((entry) => !changes.shown.has(entry));
+  return [
+    changes.content,
+    notes.length ? notes.flatMap((note) => noteBody(view, note)) : faint(t("There is no note for this visit.")),
+    noteBody(view, visit),
+    rest.length > 0 &&
+      onDemand(t("Results and other entries from this visit ({count})", { count: rest.length }), () =>
+        rows(rest, (entry) => entryRow(view, entry), ""),
+      ),
+  ];
+}
+
 /** @param {ChartView} view @param {Entry} note */
-const noteBody = (view, note) => [entryBody(view, note), actions(view.actionsFor?.(note))];
+const noteBody = (view, note) => [
+  entryBody(view, note),
+  actions(view.actionsFor?.(note), entryActions(view.health, note)),
+];
 
 /** @param {Entry} note */
 const hasText = ({ attachments }) => attachments?.some((it) => it.text) ?? true;

@@ -29,3 +29,15 @@ export const byName = (table) =>
   new Map(
     Object.entries(table).flatMap(([tag, names]) => `${names}`.split(" ").map((it) => [it, /** @type {T} */ (tag)])),
   );
+
+/** With a line for each block and row. Struck-out and hidden text is put in brackets, so that an excerpt does not state it. @param {Layout} layout @returns {string} */
+export function readableText(layout) {
+  const texts = layout.map((content) => {
+    if (typeof content === "string") return content;
+    const inner = readableText(content.children);
+    if (content.tag === "del" || content.tag === "hidden") return `[✕ ${inner}]`;
+    if (content.tag === "td" || content.tag === "th") return `${inner.replace(/\s+/g, " ").trim()} | `;
+    return ["b", "i", "u", "sup", "sub"].includes(content.tag) ? inner : `\n${inner}\n`;
+  });
+  return texts.join("");
+}

@@ -2,18 +2,20 @@
 
 import { unlessOlderPeer } from "../../../../../sdk/javascript/src/health/refusals.js";
 import { started } from "../../../../../sdk/javascript/src/wire/patience.js";
-import { addForm, isDocument, timeline } from "../../chart.js";
+import { addForm, isDocument } from "../../chart.js";
 import { accountOf, closureNotice } from "../../closure.js";
 import { h } from "../../dom.js";
 import { editor, entryActions, prepareEditor } from "../../entries/editor.js";
 import { button } from "../../forms.js";
 import { isSelection } from "../../grant.js";
+import { documentList } from "../../health/document-rows.js";
 import { healthOf } from "../../health/load.js";
 import { section, topicLinks } from "../../health/sections.js";
 import { checkAuthors, confirmationsOf } from "../../identity/evidence.js";
 import { actions, buttonLink, callout, empty, folded, link } from "../../parts.js";
 import { referralForm } from "../../referrals.js";
 import { all, grantsFrom, randomId } from "../../sdk.js";
+import { searchBox } from "../../search/box.js";
 import { go } from "../../shell.js";
 import { t } from "../../texts.js";
 import { bannerOf } from "./banner.js";
@@ -70,12 +72,17 @@ export async function page(me, patient, part = "") {
   ];
   const topics = mayRead && topicLinks(`#/patient/${patient}`, topic, [["documents", t("Documents")]]);
   const panes = [chart, tools].map((it) => h("div", { class: "stack" }, ...it));
-  return { title, banner, wide: true, content: [h("div", { class: "workspace" }, topics, panes)] };
+  return {
+    title,
+    banner,
+    wide: true,
+    content: [h("div", { class: "workspace" }, mayRead && searchBox(health), topics, panes)],
+  };
 }
 
 /** @param {Health} health @param {string} topic */
 async function chartPane(health, topic) {
-  if (topic === "documents") return timeline(health.me, health.records, t("There are no records that you may open."));
+  if (topic === "documents") return documentList(health);
   const refill = topic === "medications" ? await (await import("../../health/refills.js")).refills(health) : undefined;
   return section(
     { health, actionsFor: (entry) => [refill?.(entry) ?? [], entryActions(health, entry)] },

@@ -1,21 +1,26 @@
-// A patient's records from all hospitals, by date.
+// A patient's letters, reports, scans and uploads from all hospitals, by date.
 
-import { addForm, chartOf, timeline } from "../../chart.js";
+import { addForm } from "../../chart.js";
 import { button } from "../../forms.js";
+import { documentList } from "../../health/document-rows.js";
 import { exportAll } from "../../health/export.js";
+import { healthOf } from "../../health/load.js";
 import { actions, folded } from "../../parts.js";
+import { searchBox } from "../../search/box.js";
 import { t } from "../../texts.js";
+import { ownTopics } from "./health.js";
 
 /** @param {import("../../session.js").Session} me */
-export const page = async (me) => ({
-  title: t("Documents"),
-  content: [
-    actions(button(t("Download everything"), () => exportAll(me))),
-    folded(t("Add a document"), addForm(me, me.id)),
-    timeline(
-      me,
-      await chartOf(me, me.id),
-      t("No documents yet. Letters and results from your hospitals appear here, and you can add your own."),
-    ),
-  ],
-});
+export async function page(me) {
+  const health = await healthOf(me, me.id);
+  return {
+    title: t("Documents"),
+    content: [
+      searchBox(health),
+      ownTopics("documents"),
+      folded(t("Add a document"), addForm(me, me.id)),
+      ...documentList(health),
+      actions(button(t("Download everything"), () => exportAll(me))),
+    ],
+  };
+}

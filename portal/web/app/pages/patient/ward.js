@@ -4,6 +4,7 @@ import { accountOf, closureNotice } from "../../closure.js";
 import { healthOf } from "../../health/load.js";
 import { section, topicLinks } from "../../health/sections.js";
 import { callout, link } from "../../parts.js";
+import { searchBox } from "../../search/box.js";
 import { t } from "../../texts.js";
 
 /** @param {import("../../session.js").Session} me @param {string} ward */
@@ -24,6 +25,7 @@ export async function page(me, ward, topic = "") {
         link(`#/family/${ward}`, t("Documents and sharing")),
       ),
       closureNotice(await accountOf(me, ward), "#/ward"),
+      searchBox(health),
       topicLinks(base, topic),
       ...section({ health, actionsFor }, base, topic),
     ],
