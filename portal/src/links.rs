@@ -123,8 +123,8 @@ pub(crate) async fn leave(
     if patient.key_hash != key.hash || link.status != LinkStatus::Open {
         return Err(Refusal::Gone);
     }
-    if left.files.len() != link.records.len() {
-        return Err(Refusal::Malformed("a link has one file for each of its records"));
+    if !(1..=link.records.len()).contains(&left.files.len()) {
+        return Err(Refusal::Malformed("a link needs a file, and has at most one for each record"));
     }
     let (kinds, files): (Vec<_>, Vec<_>) = left.files.into_iter().unzip();
     let about = About { passcode: left.passcode, kinds, lookup: left.lookup };
