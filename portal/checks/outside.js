@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { utf8 } from "../../sdk/javascript/src/index.js";
 import { DATA } from "../../sdk/javascript/test/data.js";
 import { scaled } from "../../sdk/javascript/test/tier.js";
-import { graphEnds, ownText, tablesIn } from "./outside/page.js";
+import { graphEnds, ownText, rowHeads, tablesIn } from "./outside/page.js";
 import { lettersIn, namedCodes, newestValues } from "./outside/source.js";
 import { newUser, share, store, userOf } from "./people.js";
 import { fhirNames } from "./questions/expected.js";
@@ -18,6 +18,8 @@ const SIZES = [
 ];
 const REPEATED_LABEL = /(?<=^|[(:,] ?)(\p{L}[\p{L} ]{2,40}): \1(?=:|$)/gimu;
 const CODE = /\b(?:code|SNOMED CT|LOINC|RxNorm|CVX) (\w[\w.-]*\w)/g;
+/** A bare code, a SNOMED CT hierarchy, a dose in two wordings, or a bracket with the label of a field. */
+const FOR_SOFTWARE = /^code \S*\d|\((finding|disorder|qualifier value)\)|\(recorded as |\((text|type|period|route): /;
 const INTERNAL = /\w+MSP\b|\(ref\. \w+\)|could not be loaded|Something went wrong/gi;
 
 /** Evenly spread over the data sets. */
@@ -36,6 +38,7 @@ async function wrongTexts(page, { names, codes }) {
   return [
     ...(whole.match(RAW) ?? []),
     ...(whole.match(INTERNAL) ?? []),
+    ...(await page.evaluate(rowHeads)).filter((head) => FOR_SOFTWARE.test(head)),
     ...(own.match(/\w+/g) ?? []).filter((it) => names.has(it)),
     ...(own.match(REPEATED_LABEL) ?? []),
     ...Array.from(own.matchAll(CODE)).flatMap(([text, code]) => (codes.has(code) ? text : [])),

@@ -14,7 +14,7 @@ const PHONE = { viewport: { width: 390, height: 800 } };
 const normal = (text) => text.toLowerCase().replace(/\s+/g, " ").trim();
 const shows = (text, fact) => fact.every((choices) => choices.some((it) => normal(text).includes(normal(it))));
 
-/** Each starts on the page that one tap on Home opens, and yields `[kind, isRight, what]` for each answer. */
+/** Each starts on the page that two taps lead to from Home, and yields `[kind, isRight, what]` for each answer. */
 const QUESTIONS = {
   async *Medications(page, { medications, stopped }) {
     const rows = await page
@@ -45,16 +45,19 @@ const QUESTIONS = {
   },
   async *Results(page, { test }) {
     if (!test) return;
-    const names = await page.locator(".result-name > strong").allInnerTexts();
+    const names = await page.locator(".result-name > strong").allTextContents();
     const row = page.locator(".result").nth(names.findIndex((it) => test.names.map(normal).includes(normal(it))));
     await row.locator("summary").click();
     await row.locator("table").waitFor();
     const value = Number.parseFloat(await row.locator("summary .reading strong").first().innerText());
+    const exact = Number.parseFloat(await row.locator("table .reading strong").first().innerText());
+    // The row may round a calculated value to one decimal or four digits. The table has it as it was sent.
+    const isRounded = Math.abs(value - test.value) <= (test.value >= 10 ? 0.0501 : 5.01e-4 * test.value);
     const [line] = await row.locator(".graph polyline").evaluateAll((all) => all.map((it) => it.points.length));
     yield [
       "latest values with a graph",
-      Math.abs(value - test.value) <= 1e-9 * test.value && line === test.points,
-      { ...test, shown: [value, line] },
+      isRounded && Math.abs(exact - test.value) <= 1e-9 * test.value && line === test.points,
+      { ...test, shown: [value, exact, line] },
     ];
     if (test.flag)
       yield ["flags", (await row.locator("summary .tag").allInnerTexts()).map(normal).includes(test.flag), test];
@@ -88,6 +91,7 @@ await check(async (stage) => {
     const [patient, answers] = [await stage.visitor(`patient-${at}`, PHONE), expected(JSON.parse(text))];
     for (const [topic, ask] of Object.entries(QUESTIONS)) {
       await patient.go("#/");
+      await patient.click("Health");
       await patient.click(topic);
       for await (const [kind, isRight, what] of ask(patient.page, answers)) {
         if (isRight) right[kind] = (right[kind] ?? 0) + 1;

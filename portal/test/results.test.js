@@ -4,7 +4,6 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { labelled, periodsOf, scaleOf } from "../web/app/graph/scale.js";
 import { ageOn } from "../web/app/health/age.js";
-import { shortDose } from "../web/app/health/doses.js";
 import { plainRange, plainUnits, withoutRepeats, writtenBounds, writtenQuantity } from "../web/app/health/plain.js";
 import { isListed } from "../web/app/recent.js";
 
@@ -60,11 +59,6 @@ test("a baby's age is in days, and then in months", () => {
   assert.deepEqual(ageOn("2025-01-02", "2027-01-01"), [23, "month"]);
   assert.deepEqual(ageOn("1961-01-02", "2027-01-01"), [65, "year"]);
   for (const born of ["1961", "2027-01-02", "1961-13-45"]) assert.equal(ageOn(born, "2027-01-01"), undefined);
-});
-
-test("a short dose keeps the coded dose beside the prescriber's text", () => {
-  const dose = "15 mg weekly (recorded as 15 mg once a day)";
-  assert.equal(shortDose(`${dose}, route: Oral`), `${dose} · Oral`);
 });
 
 test("a list from a peer that lacks a new record or version does not settle a chart", () => {

@@ -45,3 +45,10 @@ export function ownText() {
   for (const it of letters) it.style.display = "";
   return [text, ...repeated.map((it) => `${it.textContent.trim()}: ${it.textContent.trim()}`)].join("\n");
 }
+
+/** The names, doses and ranges of the rows. Folds are not included: they have the source's whole text. */
+export const rowHeads = () =>
+  Array.from(
+    document.querySelectorAll("main :is(.entry-name > strong, .result-name > strong, .dose, .range)"),
+    (head) => head.textContent,
+  );

@@ -1,5 +1,10 @@
 // What a chart's source file says, computed without the chart model.
 
+import { withoutHierarchy } from "../questions/expected.js";
+
+/** The LOINC codes of systolic and diastolic pressures, which a page joins under one name. */
+const PRESSURES = ["8480-6", "8462-4"];
+
 const namesOf = (concept) => [concept?.text, ...(concept?.coding ?? []).map((it) => it.display)].filter(Boolean);
 const timeOf = (it) =>
   Date.parse(it.effectiveDateTime ?? it.effectiveInstant ?? it.effectivePeriod?.start ?? it.issued);
@@ -33,8 +38,9 @@ export function newestValues(source, name) {
     series.set(key, [...(series.get(key) ?? []), it]);
   }
   const isNamed = (it) =>
-    namesOf(it.code).map(normal).includes(normal(name)) ||
-    it.code?.coding?.some(({ code }) => name.includes(`code ${code}`));
+    namesOf(it.code).map(withoutHierarchy).map(normal).includes(normal(name)) ||
+    (name === "Blood pressure" && it.code?.coding?.some(({ code }) => PRESSURES.includes(code))) ||
+    (name === "Test without a name" && !namesOf(it.code).length);
   return [...series.values()]
     .filter((all) => all.some(isNamed))
     .flatMap((all) => all.filter((it) => all.every((other) => timeOf(other) <= timeOf(it))))

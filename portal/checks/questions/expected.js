@@ -3,9 +3,15 @@
 const ENDED = ["stopped", "completed", "cancelled", "entered-in-error", "not-taken"];
 const FLAGS = { H: "high", L: "low", N: "normal", A: "abnormal", HH: "critically high", LL: "critically low" };
 
+/** A row leaves out the hierarchy with which SNOMED CT ends a name. */
+export const withoutHierarchy = (name) =>
+  name.replace(/ \((finding|disorder|substance|product|organism|observable entity|clinical drug)\)$/, "");
+
 /** Any of these may name the concept. */
 const namesOf = (concept) =>
-  [concept?.text, ...(concept?.coding ?? []).flatMap((it) => it.display ?? it.code)].filter(Boolean);
+  [concept?.text, ...(concept?.coding ?? []).flatMap((it) => it.display ?? it.code)]
+    .filter(Boolean)
+    .map(withoutHierarchy);
 const timeOf = (it) => Date.parse(it.effectiveDateTime ?? it.effectivePeriod?.start ?? it.date);
 
 /** Each fact is a list of requirements, and each requirement lists the texts of which one must be shown. */

@@ -3,7 +3,7 @@
 import { h } from "../dom.js";
 import { localDays, localTimes, t } from "../texts.js";
 import { isWritten } from "./documents.js";
-import { withoutRepeats } from "./plain.js";
+import { isOnlyCode, withoutRepeats, withoutSemanticTags } from "./plain.js";
 
 /** @import { Detail } from "../sdk/care.js" */
 /** @import { Entry } from "./model.js" */
@@ -32,6 +32,11 @@ const DATES = ["onset", "ended", "period", "occurrence", "last occurrence"];
 const SAYS_NOTHING =
   /^(not in this chart|nicht in dieser Akte|code 0|–)$|^(why there is no value|Grund für den fehlenden Wert): [^,]*$/i;
 
+/** A code, or a bracket with the label of a field in it. */
+const FOR_SOFTWARE = /\b[Cc]ode \S*\d|\([^()]*\p{L}: /u;
+/** These stay in the row however they are written. */
+const NEVER_FOLDED = [...ALWAYS, "provision", "patient instruction", "description", "condition", "is subpotent"];
+
 /** Every field is in one of the two lists, unless it only repeats its label or the entry's name. @param {Entry} entry */
 export function detailsOf(entry) {
   const all = (entry.details ?? [])
@@ -44,14 +49,32 @@ export function detailsOf(entry) {
   const isMain = (/** @type {Detail} */ { key = "", text }) =>
     (layout ? order.includes(key) : !BOOKKEEPING.includes(key)) && !SAYS_NOTHING.test(text);
   const place = (/** @type {Detail} */ it) => order.indexOf(it.key ?? "");
+  /** @type {Map<string, Detail>} */
+  const main = new Map();
+  const folded = [];
+  for (const detail of all) {
+    const text = isMain(detail) ? rowText(entry, detail) : "";
+    if (text) main.set(`${detail.label} ${text}`, { ...detail, text });
+    if (text !== withoutSemanticTags(detail.text)) folded.push(detail);
+  }
   return {
-    main: all.filter(isMain).sort((a, b) => place(a) - place(b)),
+    main: [...main.values()].sort((a, b) => place(a) - place(b)),
     more: [
+      ...(entry.hasOnlyCode ? [{ label: t("Sent only as"), text: entry.name }] : []),
       ...inFull(t("Dose in full"), entry.dose, entry.shortDose),
       ...inFull(t("Reaction in full"), entry.reactions, entry.shortReactions),
-      ...all.filter((it) => !isMain(it)),
+      ...folded,
     ],
   };
+}
+
+/** Empty if only the fold shows the detail. @param {Entry} entry @param {Detail} detail */
+function rowText({ shortDetails, details = [] }, { key = "", text }) {
+  // A product or an extension can have a field of the same name, which the short text does not cover.
+  const isAlone = key === "reason" || details.filter((other) => other.key === key).length === 1;
+  const short = isAlone && Object.hasOwn(shortDetails, key) ? localTimes(shortDetails[key]) : text;
+  const isFolded = !NEVER_FOLDED.includes(key) && (isOnlyCode(short) || (short === text && FOR_SOFTWARE.test(text)));
+  return isFolded ? "" : withoutSemanticTags(short);
 }
 
 /** The texts that a row has shortened. @param {string} label @param {string[]} [whole] @param {string[]} [short] */

@@ -1,11 +1,12 @@
 // One clinical fact as a row: its name, what a reader must know about it, and where it comes from.
 
 import { h } from "../dom.js";
-import { actions, link, onDemand } from "../parts.js";
+import { actions, link, onDemand, rows } from "../parts.js";
 import { entryActions, entryAnchor } from "../requests/entry.js";
-import { apart, localTimes, t, writtenDay } from "../texts.js";
+import { apart, t, writtenDay } from "../texts.js";
 import { detailLine, detailsOf } from "./details.js";
 import { writtenParts } from "./documents.js";
+import { shownName } from "./names.js";
 import { withoutRepeats } from "./plain.js";
 import { tagsOf } from "./tags.js";
 import { mayApply } from "./topics.js";
@@ -16,18 +17,18 @@ import { readings } from "./values.js";
 /** @import { Health } from "./load.js" */
 /**
  * Without `health` there are no ledger sources, as for a file from a shared link.
- * @typedef {{ health?: Health, actionsFor?(entry: Entry): Child, isCompact?: boolean }} View a compact row unfolds into the whole entry
+ * @typedef {{ health?: Health, actionsFor?(entry: Entry): Child, isCompact?: boolean, isStatusExplained?: boolean }} View a compact row unfolds into the whole entry, and a list can explain a missing status for all its rows
  */
 
 /** Prints and exports have no `actionsFor`, and so no link to ask either. @param {View} view @param {Entry} entry */
 export const rowActions = ({ health, actionsFor }, entry) =>
   actions(actionsFor?.(entry), health && actionsFor && entryActions(health, entry));
 
-/** @param {View} view @param {Entry} entry */
-export function entryRow(view, entry) {
+/** @param {View} view @param {Entry} entry @param {Entry[]} [repeats] other entries that say the same @returns {HTMLLIElement} */
+export function entryRow(view, entry, repeats = []) {
   const buttons = () => rowActions(view, entry);
   const anchor = { "data-entry": entryAnchor(entry) };
-  if (!view.isCompact) return h("li", anchor, entryBody(view, entry), buttons());
+  if (!view.isCompact) return h("li", anchor, entryBody(view, entry, repeatFold(view, repeats)), buttons());
   const notes = /^(Allergy|Medication|Flag|Consent)/.test(entry.type) ? detailsOf(entry).main.filter(isCaution) : [];
   const summary = h(
     "span",
@@ -35,21 +36,37 @@ export function entryRow(view, entry) {
     essentials(view, entry),
     notes.map((it) => detailLine(it, "small")),
   );
-  const rest = () => h("div", { class: "entry" }, particulars(entry, notes), dateAndSources(view, entry), buttons());
+  const rest = () =>
+    h(
+      "div",
+      { class: "entry" },
+      particulars(entry, notes),
+      dateAndSources(view, entry),
+      repeatFold(view, repeats),
+      buttons(),
+    );
   return h("li", anchor, onDemand(summary, rest, "compact"));
+}
+
+/** @param {View} view @param {Entry[]} repeats */
+function repeatFold(view, repeats) {
+  const title = t("Recorded {count} times", { count: repeats.length + 1 });
+  const list = () => rows(repeats, (entry) => entryRow({ ...view, isCompact: false }, entry), "");
+  return repeats.length > 0 && onDemand(title, list, "more-details repeats");
 }
 
 /** @param {import("../sdk/care.js").Detail} detail */
 const isCaution = ({ key = "" }) => ["note", "modifier extension", "provision"].includes(key);
 
-/** @param {View} view @param {Entry} entry */
-export const entryBody = (view, entry) =>
-  h("div", { class: "entry" }, essentials(view, entry), particulars(entry), dateAndSources(view, entry));
+/** @param {View} view @param {Entry} entry @param {Child} [last] */
+export const entryBody = (view, entry, last) =>
+  h("div", { class: "entry" }, essentials(view, entry), particulars(entry), dateAndSources(view, entry), last);
 
 /** @param {View} view @param {Entry} entry */
 const essentials = (view, entry) => [
-  h("span", { class: "entry-name" }, h("strong", { dir: "auto" }, entry.name), tagsOf(view, entry)),
-  ...doseOf(entry).map((it) => h("span", { class: "dose", dir: "auto" }, it)),
+  h("span", { class: "entry-name" }, h("strong", { dir: "auto" }, shownName(entry)), tagsOf(view, entry)),
+  entry.hasOnlyCode && codeLine(entry),
+  ...doseLines(entry),
   reactionLine(entry),
   ...readings(entry, { isExact: true }),
   ...(entry.remarks ?? []).map(
@@ -90,17 +107,22 @@ export function particulars(entry, shown = []) {
   ];
 }
 
-/** @param {Entry} entry */
-function doseOf(entry) {
-  if (entry.dose) return (entry.shortDose ?? entry.dose).map((it) => doseText(localTimes(withoutRepeats(it))));
-  const isOrder = entry.type === "MedicationRequest" && mayApply(entry) && !entry.isProhibition;
-  return isOrder ? [h("span", { class: "faint" }, t("No dose is recorded."))] : [];
-}
+/** Paper has no fold in which to look the code up. @param {Entry} entry */
+const codeLine = ({ name }) =>
+  h("small", {}, t("The hospital sent only a code."), h("span", { class: "on-paper" }, ` ${name}`));
 
-/** What the prescriber wrote comes first, and the coded dose is set apart from it. @param {string} dose */
-function doseText(dose) {
-  const at = dose.search(/ \((recorded as|erfasst als) /);
-  return at < 0 ? dose : [dose.slice(0, at), h("span", { class: "faint" }, dose.slice(at))];
+/** @param {Entry} entry */
+function doseLines(entry) {
+  const { shortDose = [], differingDoses = [] } = entry;
+  if (!shortDose.length) {
+    const isOrder = entry.type === "MedicationRequest" && mayApply(entry) && !entry.isProhibition;
+    return isOrder && !entry.dose ? [h("span", { class: "dose faint" }, t("No dose is recorded."))] : [];
+  }
+  return shortDose.flatMap((text, at) => [
+    h("span", { class: "dose", dir: "auto" }, text),
+    differingDoses[at] &&
+      h("span", { class: "dose conflict" }, t("The same entry also says: {dose}", { dose: differingDoses[at] })),
+  ]);
 }
 
 /** Each hospital or lay author once, with a link to their newest record of the fact. @param {View} view @param {Entry} entry */

@@ -2,18 +2,25 @@
 // The result is plain data, so a stored copy can be shown without loading or running the model.
 
 import { fileLayout } from "../letters/read.js";
-import { attachmentBytes, buildChart, isAbnormal, medicationGroups, rangeOf } from "../sdk/care.js";
+import {
+  attachmentBytes,
+  buildChart,
+  isAbnormal,
+  medicationGroups,
+  rangeOf,
+  resourceOf,
+  wordsOf,
+} from "../sdk/care.js";
 import { kinOf } from "./contacts.js";
-import { shortDose } from "./doses.js";
 import { writtenBounds } from "./plain.js";
 import { allEntries, entryFinder, mayApply } from "./topics.js";
-import { traitsOf } from "./traits.js";
+import { hasOnlyCode, measurementTraits, traitsOf } from "./traits.js";
 
 /** @import * as Care from "../../../../sdk/javascript/src/care/types.js" */
 /** @typedef {{ isAbnormal: boolean, bounds: { low?: number, high?: number } }} Judged */
-/** @typedef {Care.Component & Judged} Component */
+/** @typedef {Care.Component & Judged & ReturnType<typeof measurementTraits> & { hasOnlyCode: boolean }} Component */
 /** @typedef {Care.Attachment & { layout?: import("../letters/layout.js").Layout, bytes(): Promise<import("../sdk.js").Bytes | undefined> }} Attachment */
-/** @typedef {Omit<Care.Entry, "components" | "attachments"> & Judged & ReturnType<typeof traitsOf> & { components?: Component[], attachments?: Attachment[], isSupply?: true, shortDose?: string[], conflicts?: string[], doubts?: string[] }} Entry */
+/** @typedef {Omit<Care.Entry, "components" | "attachments"> & Judged & ReturnType<typeof traitsOf> & { components?: Component[], attachments?: Attachment[], isSupply?: true, conflicts?: string[], doubts?: string[] }} Entry */
 /** @typedef {Omit<Care.Series, "latest" | "earlier"> & { latest: Entry[], earlier?: Entry[] }} Series */
 /** @typedef {{ [Topic in keyof Care.Chart]: Care.Chart[Topic] extends Care.Entry[] ? Entry[] : Care.Chart[Topic] extends Care.Series[] ? Series[] : Care.Chart[Topic] } & { kin: string[] }} Chart */
 /** @typedef {Care.Source} Source */
@@ -22,7 +29,12 @@ import { traitsOf } from "./traits.js";
 export async function chartFrom(input, names) {
   const chart = /** @type {Chart} */ (await buildChart(input, { ...names, language: document.documentElement.lang }));
   for (const entry of allEntries(chart)) {
-    Object.assign(entry, traitsOf(entry));
+    const words = wordsOf(chart, entry);
+    Object.assign(entry, traitsOf(entry, words));
+    for (const [at, part] of entry.components?.entries() ?? []) {
+      const element = [resourceOf(entry).component].flat()[at];
+      Object.assign(part, measurementTraits(element, words), { hasOnlyCode: hasOnlyCode(part) });
+    }
     for (const it of [entry, ...(entry.components ?? [])]) judge(it);
     for (const it of entry.attachments ?? []) {
       it.bytes = async () => attachmentBytes(it);
@@ -30,7 +42,6 @@ export async function chartFrom(input, names) {
     }
   }
   for (const entry of medicationGroups(chart).supplied) Object.assign(entry, { isSupply: true });
-  for (const entry of chart.medications) entry.shortDose = entry.dose?.map(shortDose);
   markConflicts(chart);
   chart.kin = kinOf(chart);
   return chart;

@@ -5,7 +5,8 @@ import { h } from "../dom.js";
 import { callout, faint, link, onDemand, row, rows } from "../parts.js";
 import { localDays, localTimes, t } from "../texts.js";
 import { recordAddress } from "./entry.js";
-import { patientWarnings } from "./patient-warnings.js";
+import { shownName } from "./names.js";
+import { patientWarnings, readingWarnings } from "./patient-warnings.js";
 import { plainRange, plainUnits, withoutRepeats } from "./plain.js";
 import { entryFinder, resultsOf } from "./topics.js";
 import { dateOf, headline, isRecent } from "./values.js";
@@ -13,7 +14,7 @@ import { dateOf, headline, isRecent } from "./values.js";
 /** @import { Entry } from "./model.js" */
 /** @import { Health } from "./load.js" */
 
-/** More than this many notices of one kind are folded. Alerts never are. */
+/** More than this many notices of one kind are folded. Clinical alerts never are. */
 const UNFOLDED_MAX = 2;
 
 /** Clinicians get each alert and comparison. Patients get a few sentences. @param {Health} health @param {RegExp} [types] the FHIR types that the page is about */
@@ -22,10 +23,27 @@ export function alerts(health, types = /./) {
   const isRelevant = (/** @type {{ resources: string[] }} */ it) =>
     !it.resources.length || it.resources.some((name) => types.test(name));
   const relevant = chart.alerts.filter(isRelevant);
-  const texts = me.role === "patient" ? patientWarnings(health, relevant) : relevant.map((it) => alertText(chart, it));
-  const comparisons = me.role === "patient" ? [] : (chart.comparisons ?? []).filter(isRelevant);
-  return [texts.length > 0 && callout("danger", points(texts)), comparisons.length > 0 && sideBySide(comparisons)];
+  const isPatient = me.role === "patient";
+  /** @param {boolean} isOfRegistration */
+  const textsOf = (isOfRegistration) => {
+    const some = relevant.filter((alert) => (alert.kind === "identity") === isOfRegistration);
+    return isPatient ? patientWarnings(health, some) : some.map((alert) => alertText(chart, alert));
+  };
+  const clinical = textsOf(false);
+  const mismatches = textsOf(true);
+  const mismatchTitle = t("The patient's details differ between records. Check that all belong to one person.");
+  const comparisons = isPatient ? [] : (chart.comparisons ?? []).filter(isRelevant);
+  return [
+    ...(isPatient && types.test("Observation") ? readingNotices(health) : []),
+    clinical.length > 0 && callout("danger", points(clinical)),
+    mismatches.length > 0 && callout("warn", folding(mismatchTitle, mismatches)),
+    comparisons.length > 0 && sideBySide(comparisons),
+  ];
 }
+
+/** @param {Health} health */
+const readingNotices = (health) =>
+  readingWarnings(health).map(({ title, advice }) => callout("danger", h("strong", {}, title), h("p", {}, advice)));
 
 /** @param {import("../sdk/care.js").Comparison[]} comparisons */
 function sideBySide(comparisons) {
@@ -64,7 +82,8 @@ const advice = () =>
   );
 
 /** For Home. A recent critical result stays there even after it was viewed. @param {Health} health */
-export function criticalNotice({ chart, me }) {
+export function criticalNotice(health) {
+  const { chart, me } = health;
   const isCritical = (/** @type {Entry} */ it) => [it, ...(it.components ?? [])].some((part) => part.critical);
   const found = [...chart.results, ...chart.vitalSigns]
     .flatMap((it) => it.latest)
@@ -74,9 +93,10 @@ export function criticalNotice({ chart, me }) {
       "p",
       {},
       h("strong", {}, `${t("Critical result")}: `),
-      link("#/health/results", [it.name, ...headline(it)].join(" ").trim()),
+      link("#/health/results", [shownName(it), ...headline(it)].join(" ").trim()),
     );
-  return found.length > 0 && callout("danger", found.map(line), advice());
+  const notices = [...readingNotices(health), ...(found.length ? [callout("danger", found.map(line), advice())] : [])];
+  return notices.length > 0 && h("div", { class: "stack" }, notices);
 }
 
 /** @param {Health} health @param {RegExp} [types] */

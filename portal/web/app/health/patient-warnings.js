@@ -1,8 +1,8 @@
 // What a patient is told about her chart's alerts: one sentence for each kind, which says what she can do.
 
-import { t } from "../texts.js";
+import { t, writtenDay } from "../texts.js";
 import { entryFinder } from "./topics.js";
-import { isRecent } from "./values.js";
+import { dateOf, headline, isRecent } from "./values.js";
 
 /** @import { Alert } from "../sdk/care.js" */
 /** @import { Health } from "./load.js" */
@@ -39,4 +39,36 @@ export function patientWarnings({ chart, me }, alerts) {
     if (!isOwn && !isOld) kinds.add(kind);
   }
   return [...kinds].flatMap((kind) => SENTENCES[kind] ?? []);
+}
+
+/** A reading from home warns for this long, unless a newer one follows it. */
+const WARNING_MS = 7 * 86_400_000;
+
+/** What she can do before help comes, by LOINC code and side. @type {Record<string, string>} */
+const FIRST_STEPS = {
+  "85354-9 high": t("Sit quietly for five minutes, and measure again."),
+  "14743-9 low": t("Eat or drink something sugary now, and measure again after 15 minutes."),
+  "41653-7 low": t("Eat or drink something sugary now, and measure again after 15 minutes."),
+};
+
+/** One warning for each dangerous reading that she entered herself. @param {Pick<Health, "chart" | "me">} health */
+export function readingWarnings({ chart, me }) {
+  const latest = [...chart.results, ...chart.vitalSigns].flatMap((series) => series.latest);
+  const dangerous = latest.filter((entry) => entry.danger && Date.parse(dateOf(entry)) > 1000 * me.now() - WARNING_MS);
+  return dangerous.map((entry) => {
+    const values = { value: headline(entry).join(" ").trim(), day: writtenDay(dateOf(entry)) };
+    const title =
+      entry.danger === "high"
+        ? t("Your reading of {value} on {day} is very high.", values)
+        : t("Your reading of {value} on {day} is very low.", values);
+    const steps = [
+      FIRST_STEPS[`${entry.codes?.[0]?.code} ${entry.danger}`] ?? t("Measure again."),
+      t("If it is no better, call your doctor or the out-of-hours service now."),
+      t(
+        "Call the emergency services if you have chest pain, shortness of breath, a severe headache, weakness, confusion, or trouble seeing or speaking.",
+      ),
+      t("Nobody has been notified of this reading."),
+    ];
+    return { title, advice: steps.join(" ") };
+  });
 }

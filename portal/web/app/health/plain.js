@@ -60,3 +60,13 @@ export function withoutRepeats(text, label = "") {
     .replace(EMPTY_LABELS, "$1")
     .replace(/^(.{1,200}?) \(\1(?: \([^()]*\))?\)$/i, "$1");
 }
+
+/** SNOMED CT ends each full name with its hierarchy. These are in English, Spanish and Dutch. */
+const SEMANTIC_TAGS =
+  / ?\((?:finding|disorder|substance|product|procedure|situation|event|organism|specimen|person|qualifier value|observable entity|body structure|morphologic abnormality|physical object|regime\/therapy|clinical drug|medicinal product(?: form)?|dose form|unit of presentation|trastorno|hallazgo|sustancia|calificador|fármaco de uso clínico|unidad de presentación|bevinding|aandoening|substantie|waarneembare entiteit)\)/g;
+
+/** `Anxiety (finding)` becomes `Anxiety`. @param {string} text */
+export const withoutSemanticTags = (text) => text.replace(SEMANTIC_TAGS, "").trim() || text;
+
+/** Whether the chart wrote a text in the place of a name, as in `code 49727002 (SNOMED CT)`. @param {string} text */
+export const isOnlyCode = (text) => text.split(/, | \| /).every((part) => /^code \S*\d\S*( \([^()]*\))?$/i.test(part));

@@ -1,22 +1,24 @@
 // Test results, by day and by panel.
 
 import { grouped } from "../../../../sdk/javascript/src/health/chart.js";
-import { filled, h } from "../dom.js";
-import { card, faint, rows } from "../parts.js";
-import { plain } from "../search.js";
+import { h } from "../dom.js";
+import { card, rows } from "../parts.js";
 import { t, writtenDay } from "../texts.js";
-import { seriesRow } from "./series.js";
+import { withPairedPressures } from "./pressures.js";
+import { seriesName, seriesRow } from "./series.js";
 import { resultsOf } from "./topics.js";
 import { dateOf } from "./values.js";
 
-/** @import { Entry, Series } from "./model.js" */
+/** @import { Chart, Entry, Series } from "./model.js" */
 /** @import { View } from "./entry.js" */
 /** @import { Health } from "./load.js" */
 /** @typedef {View & { health: Health, isNew?(entry: Entry): boolean }} ChartView */
 
 const TESTS_AT_ONCE = 200;
 const DAYS_AT_ONCE = 60;
-const SEARCH_FROM_TESTS = 12;
+/** The LOINC codes and the names of height, weight and what is calculated from them. */
+const BODY_SIZE =
+  /^(8302-2|8306-3|8308-9|3137-7|29463-7|3141-9|39156-5|3140-1|8277-6|9843-4|8287-5|8289-1|59576-9|77606-2|8280-0)$|^(body )?(height|weight|length|mass index|surface)|^(bmi|bsa)\b|circumference|^körper(größe|gewicht)/i;
 
 /** @param {Series} series */
 export const isCritical = ({ latest }) =>
@@ -40,25 +42,34 @@ export const byUrgency = (all) =>
       Number(isFlagged(b)) - Number(isFlagged(a)),
   );
 
+/** @param {Series} series */
+const isBodySize = ({ name, latest: [{ codes = [] }] }) =>
+  [name, ...codes.map(({ code }) => code)].some((text) => BODY_SIZE.test(text));
+
+/** The chart's tests as pages show them. A hospital may file a blood pressure under either heading. @param {Chart} chart */
+const shownTests = ({ results, vitalSigns }) => ({
+  results: withPairedPressures(results),
+  vitalSigns: withPairedPressures(vitalSigns),
+});
+
+/** For a summary: what is critical, then the laboratory's results, vital signs, body sizes, and answers to questions. @param {Chart} chart */
+export function leadingResults(chart) {
+  const { results, vitalSigns } = shownTests(chart);
+  const signs = new Set(vitalSigns);
+  /** @param {Series} series */
+  const rank = (series) => {
+    if (isCritical(series) || series.latest.some((entry) => entry.danger)) return 0;
+    if (isAnswer(series)) return 4;
+    if (isBodySize(series)) return 3;
+    return signs.has(series) && !isFlagged(series) ? 2 : 1;
+  };
+  return byUrgency([...results, ...vitalSigns]).sort((one, other) => rank(one) - rank(other));
+}
+
 /** @param {ChartView} view */
 export function allResults(view) {
-  const { results, vitalSigns } = view.health.chart;
-  const found = h("div", { class: "stack" });
-  const show = (words = "") => {
-    const fits = (/** @type {Series} */ it) => plain(it.name).includes(plain(words.trim()));
-    const cards = cardsOf(view, results.filter(fits), vitalSigns.filter(fits));
-    return filled(found, cards.some(Boolean) ? cards : faint(t("No test has this name.")));
-  };
-  const input = (/** @type {Event} */ event) => show(/** @type {HTMLInputElement} */ (event.target).value);
-  const search = h("input", {
-    type: "search",
-    name: "test",
-    autocomplete: "off",
-    placeholder: t("Find a test"),
-    "aria-label": t("Find a test"),
-    input,
-  });
-  return [results.length + vitalSigns.length >= SEARCH_FROM_TESTS && search, show()];
+  const { results, vitalSigns } = shownTests(view.health.chart);
+  return h("div", { class: "stack" }, cardsOf(view, results, vitalSigns));
 }
 
 /** Each test is listed once, under the day of its latest result. @param {ChartView} view @param {Series[]} results @param {Series[]} vitalSigns */
@@ -98,7 +109,7 @@ function dayCard(view, day, all, panels) {
     .map(([panel, members]) => {
       const head =
         panel &&
-        (all.includes(panel) ? seriesRow(view, panel, day) : h("li", {}, h("h3", { dir: "auto" }, panel.name)));
+        (all.includes(panel) ? seriesRow(view, panel, day) : h("li", {}, h("h3", { dir: "auto" }, seriesName(panel))));
       const own = members.filter((it) => it !== panel && !groups.has(it)).map((it) => seriesRow(view, it, day));
       return (head || own.length > 0) && h("ul", { class: panel ? "rows panel" : "rows" }, head, own);
     });

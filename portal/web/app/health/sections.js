@@ -1,13 +1,13 @@
 // The chart by topic, as patients, guardians and clinicians all see it.
 
 import { h } from "../dom.js";
-import { card, empty, onDemand, rows } from "../parts.js";
+import { card, empty, faint, onDemand, rows } from "../parts.js";
 import { t } from "../texts.js";
 import { appointmentRow, appointmentsOf } from "./appointments.js";
-import { entryRow } from "./entry.js";
+import { pagedList, wholeList } from "./lists.js";
 import { alerts, missing, unstructured } from "./notices.js";
 import { allResults } from "./results.js";
-import { noAllergies, summary, wholeList } from "./summary.js";
+import { medicineLists, noAllergies, summary } from "./summary.js";
 import { currentOf, medicationsOf, otherEntries, TOPICS } from "./topics.js";
 import { visitList } from "./visits.js";
 
@@ -18,14 +18,16 @@ import { visitList } from "./visits.js";
 /** Each gives false if the chart has nothing of its topic. @type {Record<string, (view: ChartView) => Child>} */
 const SECTIONS = {
   medications(view) {
-    const { current, forbidden, past, supplied } = medicationsOf(view.health.chart);
+    const { forbidden, past, supplied } = medicationsOf(view.health.chart);
+    const { current, old } = medicineLists(view);
+    const why = t(
+      "These ran out over a year ago, but the hospital has not closed them. It is not recorded whether they are still in use.",
+    );
     return (
       view.health.chart.medications.length > 0 && [
-        card(
-          t("Current medications"),
-          wholeList(view, current, t("No current medication is in the available records.")),
-        ),
+        card(t("Current medications"), current),
         listCard(view, t("Do not take"), forbidden),
+        old && card(t("Older prescriptions"), faint(why), old),
         foldedList(view, t("Stopped or completed"), past),
         foldedList(view, t("Dispensed or given"), supplied),
       ]
@@ -105,9 +107,6 @@ const byPhase = (view, entries, title, none, pastTitle) => [
     entries.filter((it) => it.phase === "refuted"),
   ),
 ];
-
-/** @param {ChartView} view @param {Entry[]} entries */
-const pagedList = (view, entries) => rows(entries, (it) => entryRow(view, it), "");
 
 /** @param {ChartView} view @param {string} title @param {Entry[]} entries */
 const listCard = (view, title, entries) => entries.length > 0 && card(title, pagedList(view, entries));

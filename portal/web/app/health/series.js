@@ -2,10 +2,13 @@
 
 import { h } from "../dom.js";
 import { graph, sparkline } from "../graph.js";
-import { faint, onDemand, table, tag } from "../parts.js";
+import { faint, onDemand, rows, table, tag } from "../parts.js";
 import { t, writtenDay, writtenTime } from "../texts.js";
 import { detailLine, detailsOf } from "./details.js";
-import { particulars, rowActions, sourceName, sourcesOf } from "./entry.js";
+import { entryRow, particulars, rowActions, sourceName, sourcesOf } from "./entry.js";
+import { explanationOf } from "./explanations.js";
+import { shownName } from "./names.js";
+import { isOnlyCode } from "./plain.js";
 import { plotsOf } from "./plots.js";
 import { tagsOf } from "./tags.js";
 import { resultsOf } from "./topics.js";
@@ -21,10 +24,12 @@ const TRENDS = { rising: t("Higher than before"), falling: t("Lower than before"
 export function seriesRow(view, series, day) {
   const [plots, results] = [plotsOf(series), resultsOf(series)];
   const isReport = results[0].type === "DiagnosticReport";
+  const latest = withoutCopies(series.latest);
+  const explanation = view.health.me.role === "patient" && explanationOf(results[0]);
+  const originsDiffer = new Set(latest.map((entry) => originOf(view, entry))).size > 1;
+  const latestDay = writtenDay(dateOf(latest[0]));
   const about = [
-    ...new Set(
-      series.latest.map((it) => writtenDay(dateOf(it))).filter((it) => it !== day && series.latest.length === 1),
-    ),
+    !originsDiffer && latestDay !== day && latestDay,
     results.length > 1 && !isReport && t("{count} results", { count: results.length }),
     !view.isCompact && series.trend && TRENDS[series.trend],
   ];
@@ -32,19 +37,20 @@ export function seriesRow(view, series, day) {
     h(
       "span",
       { class: "result-name" },
-      h("strong", { dir: "auto" }, testName(series.name)),
+      h("strong", { dir: "auto" }, testName(seriesName(series))),
       results.some((it) => view.isNew?.(it)) && [" ", tag(t("New"))],
       h("small", {}, about.filter(Boolean).join(" · ")),
     ),
     h(
       "span",
       { class: series.latest.some(hasLongText) ? "result-values long" : "result-values" },
-      series.latest.map((it) => latestValue(view, it, series.latest.length > 1)),
+      latest.map((it) => latestValue(view, it, originsDiffer)),
     ),
     !view.isCompact && plots.length > 0 && sparkline(plots[0]),
   ];
   const unplotted = results.length - new Set(plots.flatMap((it) => it.entries)).size;
   const history = () => [
+    explanation && h("p", { class: "explanation" }, explanation),
     plots.map(graph),
     plots.length > 0 &&
       unplotted > 0 &&
@@ -53,16 +59,36 @@ export function seriesRow(view, series, day) {
           count: unplotted,
         }),
       ),
-    historyTable(view, series.name, results),
+    isReport
+      ? rows(results, (report) => entryRow({ ...view, isCompact: false }, report), "")
+      : historyTable(view, seriesName(series), results),
   ];
   return h("li", {}, onDemand(summary, history, "result"));
 }
 
-/** LOINC's names say how a test is measured, which few readers need. @param {string} name */
-const testName = (name) =>
-  name
-    .split(/( \[[^\]]*(?:\/volume|ratio|presence|entitic[^\]]*)\](?: in Serum(?: or Plasma|, Plasma or Blood)?\b)?)/i)
-    .map((it, at) => (at % 2 ? h("span", { class: "qualifier" }, it) : it));
+/** @param {Series} series */
+export const seriesName = ({ name, latest: [entry] }) =>
+  shownName({ ...entry, name, hasOnlyCode: entry.hasOnlyCode && isOnlyCode(name) });
+
+/** A result that was sent twice shows once. The table lists both. @param {Entry[]} entries */
+function withoutCopies(entries) {
+  const byContent = Map.groupBy(entries, ({ sources, details, ...rest }) =>
+    JSON.stringify([rest, sources[0].organisation, sources[0].role, details?.filter((detail) => !detail.technical)]),
+  );
+  return Array.from(byContent.values(), ([first]) => first);
+}
+
+/** LOINC's names say how a test is measured, which few readers need. A specimen other than serum stays, and so does a method. */
+const QUALIFIER =
+  /( \[[^\]]*(?:\/volume|ratio|presence|finding|fraction|entitic[^\]]*)\](?: in Serum(?: or Plasma|, Plasma or Blood)?\b)?| by (?:automated count|calculation)$)/i;
+
+/** A name such as `Cholesterol.total/Cholesterol` may wrap after its slash. @param {string} name */
+function testName(name) {
+  return name.split(QUALIFIER).flatMap((part, at) => {
+    if (at % 2) return [h("span", { class: "qualifier" }, part)];
+    return part.split(/(?<=\p{L}{4}[/.])(?=\p{L})/u).flatMap((piece, place) => (place ? [h("wbr"), piece] : [piece]));
+  });
+}
 
 /** These get the whole row. A number that wraps would read as a smaller one. @param {Entry} entry */
 function hasLongText(entry) {
@@ -71,18 +97,19 @@ function hasLongText(entry) {
   return /[<>=\d.,]{7}/.test(value) || components.length > 2 || texts.some((it) => it.length > SHORT_CHARS_MAX);
 }
 
-/** A site, a specimen or a comment can change what a value means, so they are shown with it. @param {ChartView} view @param {Entry} entry @param {boolean} isOneOfSeveral */
-function latestValue(view, entry, isOneOfSeveral) {
+/** When and from whom. @param {ChartView} view @param {Entry} entry */
+function originOf({ health }, entry) {
+  const names = new Set(entry.sources.map((source) => sourceName(health, source)));
+  return [writtenDay(dateOf(entry)), writtenTime(dateOf(entry)), ...names].filter(Boolean).join(" · ");
+}
+
+/** A site, a specimen or a comment can change what a value means, so they are shown with it. @param {ChartView} view @param {Entry} entry @param {boolean} showsOrigin */
+function latestValue(view, entry, showsOrigin) {
   const isEmpty =
     entry.type === "Observation" &&
     !entry.value &&
     !entry.components &&
     !entry.details?.some((it) => it.key === "includes");
-  const from = [
-    writtenDay(dateOf(entry)),
-    writtenTime(dateOf(entry)),
-    ...new Set(entry.sources.map((it) => sourceName(view.health, it))),
-  ];
   return h(
     "span",
     { class: "reading" },
@@ -92,7 +119,7 @@ function latestValue(view, entry, isOneOfSeveral) {
     entry.attachments && h("small", {}, t("With a document")),
     entry.remarks?.map((it) => h("small", { class: "entry-detail" }, it)),
     detailsOf(entry).main.map((it) => detailLine(it, "small")),
-    isOneOfSeveral && h("small", {}, from.filter(Boolean).join(" · ")),
+    showsOrigin && h("small", {}, originOf(view, entry)),
   );
 }
 

@@ -3,10 +3,12 @@
 import { h } from "../dom.js";
 import { faint, link, panel, rows } from "../parts.js";
 import { t } from "../texts.js";
-import { entryRow } from "./entry.js";
+import { listNote, wholeList } from "./lists.js";
+import { shownName } from "./names.js";
 import { alerts, missing, sources, unstructured } from "./notices.js";
-import { byUrgency, isAnswer, isCritical, isReport } from "./results.js";
+import { isCritical, isReport, leadingResults } from "./results.js";
 import { seriesRow } from "./series.js";
+import { hasPassed } from "./tags.js";
 import { currentOf, medicationsOf, TOPICS } from "./topics.js";
 
 /** @import { Child } from "../dom.js" */
@@ -16,8 +18,23 @@ import { currentOf, medicationsOf, TOPICS } from "./topics.js";
 
 const RECENT_RESULTS = 6;
 
-/** A list that is never cut short. @param {ChartView} view @param {Entry[]} entries @param {string} [none] */
-export const wholeList = (view, entries, none = "") => rows(entries, (it) => entryRow(view, it), none, entries.length);
+/** The medicines that may be taken today, apart from those that ran out long ago. @param {ChartView} view */
+export function medicineLists(view) {
+  const { current } = medicationsOf(view.health.chart);
+  // A medicine that an alert is about stays where the alert sends its reader.
+  const isOld = (/** @type {Entry} */ entry) => entry.hasRunOut && !entry.conflicts;
+  const old = current.filter(isOld);
+  const recent = current
+    .filter((entry) => !isOld(entry))
+    .sort((one, other) => Number(hasPassed(one.validUntil)) - Number(hasPassed(other.validUntil)));
+  const none = old.length
+    ? t("Only older prescriptions are recorded.")
+    : t("No current medication is in the available records.");
+  return {
+    current: wholeList(view, recent, none),
+    old: old.length > 0 && wholeList({ ...view, isStatusExplained: true }, old),
+  };
+}
 
 /** An empty list does not mean that there is no allergy. */
 export const noAllergies = () => t("No current allergy is recorded. That does not rule one out.");
@@ -30,7 +47,8 @@ export function summary(full, base) {
     panel({ ...TOPICS[name], more: base && link(`${base}/${name}`, t("Show all")) }, ...content);
   const optional = (/** @type {IconName} */ icon, /** @type {string} */ title, /** @type {Entry[]} */ entries) =>
     entries.length > 0 && panel({ icon, title }, wholeList(view, entries));
-  const { current, forbidden, past, supplied } = medicationsOf(chart);
+  const medicines = medicineLists(view);
+  const { forbidden, past, supplied } = medicationsOf(chart);
   const inactive = chart.allergies.filter((it) => it.phase === "past");
   const first = [
     optional("alert", t("Warnings"), [...currentOf(chart.flags), ...forbidden]),
@@ -44,7 +62,9 @@ export function summary(full, base) {
   const second = [
     topic(
       "medications",
-      wholeList(view, current, t("No current medication is in the available records.")),
+      medicines.current,
+      medicines.old && listNote(t("Ran out over a year ago, but never closed:")),
+      medicines.old,
       mention(
         t("Ended, but not closed in the source"),
         past.filter((it) => it.statusCode === "active"),
@@ -71,15 +91,12 @@ export function summary(full, base) {
 
 /** @param {string} label @param {Entry[]} entries */
 const mention = (label, entries) =>
-  entries.length > 0 && h("small", {}, `${label}: ${[...new Set(entries.map((it) => it.name))].join("; ")}`);
+  entries.length > 0 && h("small", {}, `${label}: ${[...new Set(entries.map(shownName))].join("; ")}`);
 
 /** Critical results are listed however many there are. @param {ChartView} view @param {number} most */
 function recentResults(view, most) {
-  const { results, vitalSigns } = view.health.chart;
-  const all = byUrgency([...results, ...vitalSigns]);
-  const valued = all
-    .filter((it) => !isReport(it) || isCritical(it) || it.latest[0].value)
-    .sort((a, b) => Number(isAnswer(a)) - Number(isAnswer(b)));
+  const all = leadingResults(view.health.chart);
+  const valued = all.filter((it) => !isReport(it) || isCritical(it) || it.latest[0].value);
   const shown = (valued.length ? valued : all).filter((it, at) => at < most || isCritical(it));
   return [
     rows(shown, (it) => seriesRow(view, it), all.length ? "" : t("No results are recorded."), shown.length),

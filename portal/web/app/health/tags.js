@@ -9,13 +9,15 @@ import { mayApply } from "./topics.js";
 
 /** Statuses that tell a reader nothing new. For a medication, "completed" means that it has ended. */
 const ROUTINE_STATUSES = ["active", "current", "final", "finished", "completed"];
+const CAN_END = /^(Medication|Condition|Allergy|CarePlan|ServiceRequest)/;
 
 /** A year or a month has passed only when it is over. @param {unknown} end */
 export const hasPassed = (end) => typeof end === "string" && end < isoDay(Date.now() / 1000).slice(0, end.length);
 
 /** @param {View} view @param {Entry} entry */
-export const tagsOf = ({ health }, entry) => [
-  statusTag(entry),
+export const tagsOf = ({ health, isStatusExplained }, entry) => [
+  !(isStatusExplained && lacksStatus(entry)) && statusTag(entry),
+  entry.danger && tag(entry.danger === "high" ? t("Very high") : t("Very low"), "danger"),
   entry.certainty && !entry.isConfirmed && tag(entry.certainty, "warn"),
   ...(mayApply(entry) ? cautions(entry) : []),
   health && entry.sources.every((it) => it.role !== "practitioner") && tag(t("Self-reported"), "plain"),
@@ -31,11 +33,16 @@ const cautions = (entry) => [
   hasPassed(entry.validUntil) && tag(t("Prescription has expired"), "warn"),
 ];
 
+/** Whether the source does not say if it still applies. @param {Entry} entry */
+export const lacksStatus = ({ type, status, statusCode, phase, isDenial }) =>
+  CAN_END.test(type) && !isDenial && phase === "unknown" && (!status || statusCode === "unknown");
+
 /** @param {Entry} entry */
 function statusTag(entry) {
-  const canEnd = /^(Medication|Condition|Allergy|CarePlan|ServiceRequest)/.test(entry.type);
-  if (entry.statusCode === "unknown") return tag(t("Status unknown"), canEnd ? "warn" : "plain");
-  if (!entry.status) return canEnd && entry.phase === "unknown" && tag(t("Status not recorded"), "warn");
+  const canEnd = CAN_END.test(entry.type);
+  if (entry.isDenial && (!entry.status || entry.statusCode === "unknown")) return false;
+  if (entry.statusCode === "unknown") return tag(t("Status unknown"), "plain");
+  if (!entry.status) return canEnd && entry.phase === "unknown" && tag(t("Status not recorded"), "plain");
   if (entry.isProhibition) return tag(entry.status, mayApply(entry) ? "danger" : "plain");
   // An entry that its course, list or document has ended may still be called active. Its remark says why it is past.
   if (canEnd && !mayApply(entry)) return entry.statusCode !== "active" && tag(entry.status, "plain");

@@ -2,20 +2,25 @@
 
 import { isNonDrug } from "../../../../sdk/javascript/src/care/drugs.js";
 import { PROPOSALS } from "../../../../sdk/javascript/src/care/tables.js";
-import { at, items, texts, word } from "../../../../sdk/javascript/src/care/values.js";
+import { texts, word } from "../../../../sdk/javascript/src/care/values.js";
 import { narrativeLayout, sectionsOf } from "../letters/read.js";
 import { encounterOf, isDenial, isProhibition, resourceOf } from "../sdk/care.js";
-import { t } from "../texts.js";
-import { said } from "../words.js";
-import { bookingOf, nameOf } from "./contacts.js";
+import { bookingOf } from "./contacts.js";
+import { shortDoses } from "./doses.js";
+import { dangerOf } from "./home-readings.js";
+import { isOnlyCode } from "./plain.js";
+import { rangeLines } from "./ranges.js";
+import { hasRunOut } from "./run-out.js";
+import { shortDetails, shortReactions, shortValue } from "./shortened.js";
+import { visitTraits } from "./visit-traits.js";
 
 /** @import { Entry, Fhir } from "../sdk/care.js" */
+/** @import { Words } from "./doses.js" */
 
-const SEVERITIES = { mild: t("mild"), moderate: t("moderate"), severe: t("severe") };
-
-/** @param {Entry} entry */
-export function traitsOf(entry) {
+/** @param {Entry} entry @param {Words} words */
+export function traitsOf(entry, words) {
   const resource = resourceOf(entry);
+  const isFromHome = entry.type === "Observation" && entry.sources.every((source) => source.role !== "practitioner");
   return {
     /** The status as FHIR codes it, in any language. */
     statusCode: `${resource.status ?? resource.clinicalStatus?.coding?.[0]?.code ?? word(resource.clinicalStatus)}`,
@@ -29,7 +34,13 @@ export function traitsOf(entry) {
     isAnswer: texts(resource, "category.coding.code").some((it) => /^(social-history|survey|sdoh)$/.test(it)),
     sections: entry.type === "Composition" ? sectionsOf(resource) : undefined,
     narrative: entry.details?.some((it) => it.key === "text") ? narrativeLayout(resource.text) : undefined,
-    shortReactions: entry.reactions && shortReactions(resource),
+    shortReactions: entry.reactions && shortReactions(resource, words),
+    shortDetails: shortDetails(entry, resource, words),
+    hasOnlyCode: hasOnlyCode(entry),
+    danger: isFromHome ? dangerOf(resource) : undefined,
+    ...measurementTraits(resource, words),
+    ...visitTraits(entry),
+    ...doseTraits(entry, resource, words),
     booking: bookingOf(entry),
     visit: encounterOf(entry),
     isVisitDiagnosis:
@@ -39,24 +50,23 @@ export function traitsOf(entry) {
   };
 }
 
-/** `Hives (severe)`. Nothing if a part has only a code, or a modifier. @param {Fhir} allergy */
-function shortReactions(allergy) {
-  const reactions = items(allergy.reaction);
-  const isPlain = (/** @type {Fhir} */ it) =>
-    typeof it === "object" &&
-    !it?.modifierExtension &&
-    at(it, "manifestation").every((sign) => !sign?.coding || nameOf(sign));
-  if (!reactions.every(isPlain)) return undefined;
-  const substances = new Set(reactions.map((it) => nameOf(it?.substance)));
-  const parts = reactions.map((it) => {
-    const signs = [...at(it, "manifestation").map(nameOf), word(it?.description), ...texts(it, "note.text")];
-    const distinct = new Map(signs.filter(Boolean).map((sign) => [sign.toLowerCase(), sign]));
-    const about = [said(SEVERITIES, word(it?.severity)), substances.size > 1 && nameOf(it?.substance)].filter(Boolean);
-    return [[...distinct.values()].join(", "), about.join(", ")];
-  });
-  const described = parts.filter(([what]) => what).map(([what, how]) => (how ? `${what} (${how})` : what));
-  // Converters send an allergy's severity as a reaction of its own.
-  const severity = parts.flatMap(([what, how]) => (!what && how) || []).join(", ");
-  if (!described.length) return [t("not described") + (severity && ` (${severity})`)];
-  return severity ? [...described, t("also recorded as {severity}", { severity })] : described;
+/** A text such as "Code 3" is a name, so the entry must have such a code. @param {Pick<Entry, "name" | "codes">} part */
+export const hasOnlyCode = ({ name, codes = [] }) =>
+  isOnlyCode(name) && codes.some(({ code }) => name.includes(` ${code}`));
+
+/** The short wordings of a result or of one of its components. @param {Fhir} part @param {Words} words */
+export const measurementTraits = (part, words) => ({
+  rangeLines: part?.referenceRange ? rangeLines(part, words) : undefined,
+  shortValue: shortValue(part, words),
+});
+
+/** @param {Entry} entry @param {Fhir} resource @param {Words} words */
+function doseTraits(entry, resource, words) {
+  const doses = entry.dose && shortDoses(resource, entry.name, words);
+  return {
+    shortDose: doses?.map((dose) => dose.text),
+    /** For each step, what the coded fields say against its instruction. */
+    differingDoses: doses?.map((dose) => dose.differing),
+    hasRunOut: /^Medication(Request|Statement)$/.test(entry.type) && hasRunOut(entry, resource, Date.now()),
+  };
 }

@@ -2,7 +2,8 @@
 
 import { h, svg } from "../dom.js";
 import { t } from "../texts.js";
-import { plainRange, plainUnits, withoutRepeats } from "./plain.js";
+import { plainUnits, withoutRepeats, withoutSemanticTags } from "./plain.js";
+import { rounded } from "./rounding.js";
 import { flagOf } from "./tags.js";
 
 /** @import { Component, Entry } from "./model.js" */
@@ -11,9 +12,9 @@ const RECENT_SECONDS = 30 * 86_400;
 /** A longer text does not fit beside a name. */
 export const SHORT_CHARS_MAX = 40;
 /** LOINC and SNOMED CT codes, and names, of the systolic and the diastolic pressure. */
-const PRESSURES = [
-  /^(8480-6|8459-0|8460-8|8461-6|271649006)$|^s[iy]st[oó]l/i,
-  /^(8462-4|8453-3|8454-1|8455-8|271650006)$|^diast[oó]l/i,
+export const PRESSURES = [
+  /^(8480-6|8459-0|8460-8|8461-6|271649006|72313002)$|^((bp|blood pressure|blutdruck)\W+)?s[iy]st[oó]l/i,
+  /^(8462-4|8453-3|8454-1|8455-8|271650006|1091811000000102)$|^((bp|blood pressure|blutdruck)\W+)?diast[oó]l/i,
 ];
 
 /** When it happened, or else when it was recorded. @param {Entry} entry */
@@ -37,10 +38,15 @@ export function pressuresOf({ components = [], value }) {
   return isPair && !value ? pair.flat() : [];
 }
 
-/** The number and its unit, or a text. @param {Entry | Component} measured */
-function numberAndUnit({ value = "", quantity }) {
-  const [, number, unit] = (quantity && /^([<>=]*-?[\d.,]+(?:e-?\d+)?) (.*)$/is.exec(value)) || [];
-  return number ? [number, plainUnits(unit)] : [withoutRepeats(value), ""];
+/** @param {string} text */
+const plainText = (text) =>
+  withoutRepeats(text).replace(/^(why there is no value|Grund für den fehlenden Wert)(?=: )/, () => t("No value"));
+
+/** The number and its unit, or a text. @param {Entry | Component} measured @param {boolean} [isExact] */
+function numberAndUnit({ value = "", shortValue, quantity, bounds }, isExact) {
+  const [, number, unit = ""] = (quantity && /^([<>=]*-?[\d.,]+(?:e-?\d+)?)(?: (.*))?$/is.exec(value)) || [];
+  if (!number) return [plainText(isExact ? value : (shortValue ?? value)), ""];
+  return [isExact ? number : rounded(number, unit, bounds), plainUnits(unit)];
 }
 
 /** The same for an entry. Blood pressure reads "124/78". @param {Entry} entry */
@@ -53,7 +59,7 @@ export function headline(entry) {
 /** The value, and the same for each component. @param {Entry} entry @param {{ isExact?: boolean }} [how] `isExact` lists every component as it was sent */
 export function readings(entry, { isExact } = {}) {
   const pair = isExact ? [] : pressuresOf(entry);
-  const [number, unit] = isExact ? numberAndUnit(entry) : headline(entry);
+  const [number, unit] = isExact ? numberAndUnit(entry, true) : headline(entry);
   const flags = [
     flagOf(entry),
     ...pair.map((it) => it.isAbnormal && flagOf(it, it === pair[0] ? t("Systolic") : t("Diastolic"))),
@@ -63,7 +69,7 @@ export function readings(entry, { isExact } = {}) {
     (number || flags.some(Boolean)) &&
     h("span", { class: "reading" }, shown(number, unit, isNumber), flags, rangeOf(entry));
   const isShown = (/** @type {Component} */ it) => !pair.includes(it) && (isExact || !number || it.value || it.flag);
-  return [own, ...(entry.components ?? []).filter(isShown).map(componentReading)];
+  return [own, ...(entry.components ?? []).filter(isShown).map((part) => componentReading(part, isExact))];
 }
 
 /** @param {string} value @param {string} unit @param {boolean} isNumber */
@@ -76,24 +82,24 @@ const shown = (value, unit, isNumber) =>
     " ",
   );
 
-/** @param {Component} part */
-function componentReading(part) {
-  const [value, unit] = numberAndUnit(part);
+/** @param {Component} part @param {boolean} [isExact] */
+function componentReading(part, isExact) {
+  const [value, unit] = numberAndUnit(part, isExact);
+  const name = part.hasOnlyCode && !isExact ? t("Value without a name") : withoutSemanticTags(part.name);
   return h(
     "span",
     { class: "reading part" },
-    h("span", { class: "faint" }, `${part.name}: `),
+    h("span", { class: "faint" }, `${name}: `),
     shown(value, unit, part.quantity !== undefined),
     flagOf(part),
     rangeOf(part),
-    h("small", {}, part.remark && withoutRepeats(part.remark)),
+    h("small", {}, part.remark && plainText(part.remark)),
   );
 }
 
 /** @param {Entry | Component} measured */
 const rangeOf = (measured) =>
-  measured.range &&
-  h("small", { class: "range" }, rangeBar(measured), t("Range: {range}", { range: plainRange(measured.range) }));
+  measured.range && h("small", { class: "range" }, rangeBar(measured), measured.rangeLines?.join("\n"));
 
 /** The range takes the middle half of the bar. A value far outside stays at the bar's end. @param {Entry | Component} measured */
 function rangeBar({ quantity, bounds: { low, high }, isAbnormal, critical }) {

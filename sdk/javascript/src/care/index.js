@@ -10,16 +10,19 @@
 import { invalid } from "../error.js";
 import { deniedScope } from "./denials.js";
 import { displayWording } from "./display.js";
+import { doses } from "./dosage.js";
 import { factsOf } from "./facts.js";
 import { boundOf, isFlagged, quantityOf } from "./measurement.js";
 import { chartOf } from "./model.js";
 import { forbids } from "./services.js";
+import { withoutIdentifiers, withSpacedNames } from "./shown.js";
 import { Store } from "./store.js";
 import { ORDERS } from "./tables.js";
 import { converted } from "./units.js";
 import { choice, items, texts } from "./values.js";
 import { check } from "./warnings.js";
 import { PLAIN } from "./wording.js";
+import { Writer } from "./writer.js";
 
 export { attachmentBytes } from "./attachments.js";
 export { chartInput } from "./input.js";
@@ -72,6 +75,20 @@ export const resourceOf = (entry) => behind(PARTS, entry).fact.origins[0].resour
 
 /** The resource to which a Reference in the entry's resource leads. Do not modify it. @param {Entry} entry @param {Fhir} reference @returns {Fhir} */
 export const targetOf = (entry, reference) => behind(PARTS, entry).fact.writer.resolve(reference);
+
+/**
+ * Words single parts of the entry's resource as the chart does, for a page that shows less than the whole entry.
+ * @param {Chart} chart @param {Entry} entry @returns {{ value(value: Fhir, field?: string): string, dosage(dosage: Fhir): string }}
+ */
+export function wordsOf(chart, entry) {
+  const { store, wording } = behind(MODELS, chart);
+  const writer = new Writer(store, behind(PARTS, entry).fact.writer.container, wording);
+  const tidy = (/** @type {string} */ text) => withSpacedNames(withoutIdentifiers(text, wording));
+  return {
+    value: (value, field) => tidy(writer.text(value, field)),
+    dosage: (dosage) => tidy(doses(writer, { dosage }).join("")),
+  };
+}
 
 /** The chart's one Patient. Do not modify it. @param {Chart} chart @returns {Fhir} */
 export const patientOf = (chart) => behind(MODELS, chart).store.patient;

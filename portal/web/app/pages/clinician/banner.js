@@ -3,6 +3,7 @@
 import { h } from "../../dom.js";
 import { ageOn } from "../../health/age.js";
 import { healthOf } from "../../health/load.js";
+import { shownName } from "../../health/names.js";
 import { gapsIn } from "../../health/notices.js";
 import { currentOf, TOPICS } from "../../health/topics.js";
 import { identitiesOf, identityOf } from "../../identity.js";
@@ -80,7 +81,8 @@ function bannerFrom({ name, birthDate, recordNumber, confirmedBy, warnings }, { 
 /** @param {Health} health */
 function allergyTags(health) {
   const open = currentOf(health.chart.allergies);
-  const names = [...new Set(open.filter((it) => !it.isDenial).map((it) => it.name))];
+  // Here there is no fold, and a clinician can look a code up.
+  const names = [...new Set(open.filter((it) => !it.isDenial).map((it) => (it.hasOnlyCode ? it.name : shownName(it))))];
   return [
     names.slice(0, ALLERGIES_SHOWN).map((it) => tag(it, "danger")),
     names.length > ALLERGIES_SHOWN && tag(t("{count} more", { count: names.length - ALLERGIES_SHOWN }), "danger"),

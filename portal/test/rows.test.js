@@ -1,0 +1,264 @@
+// What the rows of a chart say, from FHIR as other systems write it.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { MEASURES, observationOf } from "../web/app/entries/measures.js";
+import { rounded } from "../web/app/health/rounding.js";
+import { pageText } from "./rendered.js";
+
+const SNOMED = "http://snomed.info/sct";
+const daysAgo = (days) => new Date(Date.now() - days * 86_400_000).toISOString();
+const coded = (system, code, display) => ({ coding: [{ system, code, display }] });
+const order = (dosage, more) => ({
+  resourceType: "MedicationRequest",
+  status: "active",
+  intent: "order",
+  medicationCodeableConcept: { text: "Drug 5 mg tablet" },
+  dosageInstruction: [dosage].flat(),
+  ...more,
+});
+const dose = (value, unit) => ({ doseAndRate: [{ doseQuantity: { value, unit } }] });
+const every = (frequency, period, periodUnit, more) => ({
+  timing: { repeat: { frequency, period, periodUnit, ...more } },
+});
+const condition = (text, status, more) => ({
+  resourceType: "Condition",
+  code: { text },
+  clinicalStatus: status && coded("http://terminology.hl7.org/CodeSystem/condition-clinical", status),
+  ...more,
+});
+const measured = (code, name, value, unit, more) => ({
+  resourceType: "Observation",
+  status: "final",
+  code: coded("http://loinc.org", code, name),
+  effectiveDateTime: "2026-03-01T09:00:00Z",
+  valueQuantity: { value, unit },
+  ...more,
+});
+const systolic = (value, more) => measured("8480-6", "Intravascular Systolic", value, "mm[Hg]", more);
+const diastolic = (value, more) => measured("8462-4", "BP Diastolic", value, "mm[Hg]", more);
+
+async function checkDose(dosage, expected) {
+  const text = await pageText("medications", [order(dosage)]);
+  assert.equal(/Drug 5 mg tablet (.*?)( More details)? Hospital/.exec(text)[1], expected);
+}
+
+test("coded fields that the instruction already says are not repeated", async () => {
+  const oral = { route: coded(SNOMED, "26643006", "Oral route") };
+  await checkDose(
+    { text: "One tablet daily", ...dose(1, "TAB"), ...every(1, 1, "d"), ...oral },
+    "One tablet daily · by mouth",
+  );
+  await checkDose({ text: "1 tablet PO BID", ...dose(5, "mg"), ...every(2, 1, "d"), ...oral }, "1 tablet PO BID");
+  await checkDose({ text: "200mg every 8 hours", ...dose(200, "MG"), ...every(3, 1, "d") }, "200mg every 8 hours");
+  await checkDose({ text: "100 mcg", ...dose(0.1, "mg") }, "100 mcg");
+  await checkDose({ text: "1/2 tablet prn", ...dose(0.5, "tablet"), asNeededBoolean: true }, "1/2 tablet prn");
+  await checkDose(
+    { text: "Zweimal täglich 2,5 mg", ...dose(2.5, "mg"), ...every(2, 1, "d") },
+    "Zweimal täglich 2,5 mg",
+  );
+});
+
+test("coded fields add what the instruction does not say", async () => {
+  await checkDose({ text: "With food", ...dose(10, "mg"), ...every(2, 1, "d") }, "With food · 10 mg twice a day");
+  await checkDose(
+    { text: "1 tablet daily", asNeededCodeableConcept: { text: "pain" } },
+    "1 tablet daily · as needed for pain",
+  );
+  await checkDose({ ...dose(15, "mg"), ...every(1, 1, "wk", { dayOfWeek: ["mon"] }) }, "15 mg once a week: Monday");
+  const maxDosePerPeriod = { numerator: { value: 4, unit: "g" }, denominator: { value: 1, unit: "day" } };
+  await checkDose({ text: "1 g prn", maxDosePerPeriod }, "1 g prn · maximum dose: 4 g per 1 day");
+  const steps = [2, 1].map((sequence) => ({ sequence, text: `${40 / sequence} mg daily` }));
+  await checkDose(steps, "Step 1: 40 mg daily Step 2: 20 mg daily");
+});
+
+test("a coded dose that contradicts the instruction is shown beside it", async () => {
+  for (const [text, fields, other] of [
+    ["15 mg weekly", { ...dose(15, "mg"), ...every(1, 1, "d") }, "15 mg once a day"],
+    ["15 mg once a week in the morning", every(1, 1, "d"), "once a day"],
+    ["100 mcg daily", dose(100, "mg"), "100 mg"],
+    ["10 mg for 5 days", dose(5, "mg"), "5 mg"],
+    ["1 tablet 2 times daily", dose(2, "tablet"), "2 tablet"],
+    ["1 tablet twice daily", every(1, 1, "d"), "once a day"],
+    ["1 tablet every other day", every(1, 1, "d"), "once a day"],
+    ["1 1/2 tablets, or 2.5 mg", dose(5, "mg"), "5 mg"],
+  ])
+    await checkDose({ text, ...fields }, `${text} The same entry also says: ${other}`);
+});
+
+test("the patient's instruction replaces the pharmacy's only if nothing is lost", async () => {
+  const patientInstruction = "Take 1 tablet in the morning.";
+  const text = "850 mg, DAILY, Disp-60 tablet, R-0";
+  await checkDose({ text, patientInstruction, ...dose(850, "mg") }, `${patientInstruction} 850 mg per dose`);
+  for (const other of ["850 mg daily", "1 tablet twice daily", "1 tablet daily, hold if pulse is below 50"])
+    await checkDose({ text: other, patientInstruction }, `${other} · ${patientInstruction}`);
+  const whole = await pageText("medications", [order({ text, patientInstruction, ...dose(850, "mg") })], {
+    isUnfolded: true,
+  });
+  assert.ok(whole.includes(text));
+});
+
+test("only a course that ran out over a year ago is listed apart", async () => {
+  const isApart = async (text, days, more) =>
+    (await pageText("medications", [order({ text }, { authoredOn: daysAgo(days), ...more })])).includes(
+      "Older prescriptions",
+    );
+  assert.ok(await isApart("1 capsule 6-hourly for 5 days", 900));
+  assert.ok(await isApart("1 daily", 900, { dispenseRequest: { validityPeriod: { end: daysAgo(500) } } }));
+  assert.ok(!(await isApart("1 capsule 6-hourly for 5 days", 100)));
+  assert.ok(!(await isApart("1 daily for 90 days", 900, { dispenseRequest: { numberOfRepeatsAllowed: 11 } })));
+  for (const text of [
+    "1 daily",
+    "2 daily for 5 days, then 1 daily",
+    "1 daily for 5 days as needed",
+    "for 3 days every month",
+  ])
+    assert.ok(!(await isApart(text, 900)), text);
+});
+
+test("a code without a name is only in the details", async () => {
+  const reaction = [{ manifestation: [coded(SNOMED, "49727002")], description: "cough", severity: "moderate" }];
+  const allergy = { resourceType: "AllergyIntolerance", code: coded(SNOMED, "91936005"), reaction };
+  const row = await pageText("allergies", [allergy]);
+  assert.match(row, /Allergy without a name The hospital sent only a code\. Reaction: cough \(moderate\)/);
+  assert.doesNotMatch(row, /\d{8}/);
+  assert.match(await pageText("allergies", [allergy], { isUnfolded: true }), /91936005.*49727002/);
+  const second = { ...allergy, reaction: [{ manifestation: [coded(SNOMED, "39579001"), { text: "Rash" }] }] };
+  assert.match(await pageText("allergies", [second]), /Reaction: Rash, a symptom without a name/);
+});
+
+test("a row keeps the side of a body site, and drops what a terminology adds", async () => {
+  const bodySite = [{ text: "Knee", ...coded(SNOMED, "82169009", "Left knee") }];
+  const text = await pageText("conditions", [condition("Arthritis (disorder)", "active", { bodySite })]);
+  assert.match(text, /Arthritis Body site: Knee, Left knee/);
+});
+
+test("a repeated diagnosis has one row, unless its entries differ", async () => {
+  const repeats = ["2020", "2021", "2022"].map((onsetDateTime, at) =>
+    condition("Diabetes", at ? undefined : "active", { onsetDateTime }),
+  );
+  const text = await pageText("conditions", repeats);
+  assert.equal(text.match(/Diabetes/g).length, 1);
+  assert.match(text, /Recorded 3 times/);
+  assert.match(await pageText("conditions", repeats, { isUnfolded: true }), /2020.*2022.*2021/);
+  const sides = ["Left", "Right"].map((side) => condition("Cataract", "active", { bodySite: [{ text: side }] }));
+  assert.equal((await pageText("conditions", sides)).match(/Cataract/g).length, 2);
+  assert.match(
+    await pageText("medications", [order({ text: "1 daily" }), order({ text: "2 daily" })]),
+    /1 daily.*2 daily|2 daily.*1 daily/,
+  );
+});
+
+test("a missing status is explained once, above the rows that lack it", async () => {
+  const unsure = ["Angina", "Asthma", "Gout"].map((name) => condition(name));
+  const text = await pageText("conditions", [...unsure, condition("Migraine", "active")]);
+  assert.match(text, /Migraine.*do not say whether the following still apply\. Angina.*Asthma.*Gout/);
+  assert.doesNotMatch(text, /Status not recorded/);
+  assert.match(
+    await pageText("conditions", [unsure[0], condition("Migraine", "active")]),
+    /Angina Status not recorded/,
+  );
+});
+
+test("pressures are paired only if they are of one measurement", async () => {
+  const high = { interpretation: [coded("http://terminology.hl7.org/CodeSystem/v3-ObservationInterpretation", "H")] };
+  assert.match(
+    await pageText("results", [systolic(155, high), diastolic(85)]),
+    /Blood pressure .*155\/85 mmHg Systolic: high/,
+  );
+  for (const apart of [
+    [systolic(155), diastolic(85, { effectiveDateTime: "2026-03-01T15:00:00Z" })],
+    [systolic(155, { bodySite: { text: "Left arm" } }), diastolic(85, { bodySite: { text: "Right arm" } })],
+    [systolic(155), systolic(140), diastolic(85)],
+  ])
+    assert.match(await pageText("results", apart), /^(?!.*\/85)(?=.*155 mmHg)(?=.*85 mmHg)/);
+});
+
+test("a calculated value is rounded, but not across its range, and the table keeps it", async () => {
+  for (const [exact, shown] of [
+    ["173.8120909", "173.8"],
+    ["8,78113934", "8,781"],
+    ["1.025", "1.025"],
+    ["170.18", "170.18"],
+    ["0.00012345", "0.0001234"],
+  ])
+    assert.equal(rounded(exact, "", {}), shown);
+  assert.equal(rounded("24.96", "kg/m2", { high: 25 }), "24.96");
+  const index = [measured("39156-5", "BMI", 23.491, "kg/m2")];
+  assert.match(await pageText("results", index), /23\.5 kg\/m²/);
+  assert.match(await pageText("results", index, { isUnfolded: true }), /23\.491 kg\/m²/);
+});
+
+test("a range says its kind in words", async () => {
+  const span = { low: { value: 50 }, high: { value: 100 } };
+  for (const [range, line] of [
+    [{ ...span, text: "Critical Range" }, "Critical Range: 50 to 100"],
+    [{ ...span, text: "50.0-100.0", type: { text: "Normal Range" } }, "Range: 50 to 100"],
+    [{ ...span, text: "toxic above 150" }, "Range: 50 to 100 · toxic above 150"],
+    [{ text: "50-100" }, "Range: 50–100"],
+  ]) {
+    const text = await pageText("results", [measured("8867-4", "Pulse", 70, "/min", { referenceRange: [range] })]);
+    assert.ok(text.endsWith(` ${line}`), text);
+  }
+});
+
+test("a summary has laboratory results before vital signs and body sizes", async () => {
+  const category = [coded("http://terminology.hl7.org/CodeSystem/observation-category", "vital-signs")];
+  const tests = [
+    measured("8302-2", "Body height", 170, "cm", { category }),
+    measured("8867-4", "Pulse", 70, "/min", { category }),
+    measured("2823-3", "Potassium", 4.1, "mmol/L", { effectiveDateTime: "2025-01-01" }),
+  ];
+  assert.match(await pageText("", tests, { role: "practitioner" }), /Potassium.*Pulse.*Body height/);
+});
+
+test("a dangerous reading from home warns until a better one follows, for a week", async () => {
+  const reading = (measure, values, days = 0) => ({
+    ...observationOf(measure, values),
+    effectiveDateTime: daysAgo(days),
+  });
+  const page = (...own) => pageText("results", [], { own });
+  assert.match(
+    await page(reading("pressure", [225, 135])),
+    /^Your reading of 225\/135 mmHg on .* is very high\. Sit quietly.*emergency services/,
+  );
+  assert.match(await page(reading("glucose", [2.8])), /is very low\. Eat or drink something sugary/);
+  const dangerous = {
+    pressure: [170, 125],
+    pulse: [32],
+    temperature: [40],
+    fahrenheit: [104],
+    glucose: [25],
+    glucoseMass: [50],
+    oxygen: [88],
+  };
+  const normal = {
+    pressure: [124, 78],
+    pulse: [70],
+    temperature: [37],
+    fahrenheit: [98.6],
+    glucose: [5.5],
+    glucoseMass: [99],
+    oxygen: [97],
+  };
+  for (const measure of Object.keys(MEASURES).filter((name) => !["weight", "pounds"].includes(name))) {
+    assert.match(await page(reading(measure, dangerous[measure])), /^Your reading/, measure);
+    assert.doesNotMatch(await page(reading(measure, normal[measure])), /Your reading|Very/, measure);
+  }
+  assert.doesNotMatch(await page(reading("pressure", [225, 135], 1), reading("pressure", [130, 80])), /Your reading/);
+  assert.match(await page(reading("pressure", [225, 135], 8)), /^(?!Your reading).*Very high/);
+});
+
+test("her own entry beside the hospital's raises no alarm", async () => {
+  const medicationCodeableConcept = { text: "Warfarin 5 mg" };
+  const own = [
+    {
+      resourceType: "MedicationStatement",
+      status: "active",
+      medicationCodeableConcept,
+      dosage: [{ text: "With my supper" }],
+    },
+  ];
+  const text = await pageText("medications", [order({ text: "Once daily" }, { medicationCodeableConcept })], { own });
+  assert.match(text, /^Current medications(?=.*Once daily)(?=.*Self-reported With my supper)(?!.*disagree)/);
+});

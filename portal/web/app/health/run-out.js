@@ -1,0 +1,35 @@
+// Prescriptions that ran out long ago, and that their hospital never closed.
+
+import { dosagesOf } from "../../../../sdk/javascript/src/care/dosage.js";
+import { choice, items, texts, word } from "../../../../sdk/javascript/src/care/values.js";
+import { courseHoursIn, hoursIn, saysAsNeeded } from "./phrases.js";
+
+/** @import { Entry, Fhir } from "../sdk/care.js" */
+
+const HOUR_MS = 3_600_000;
+/** A course can begin late, and a supply outlasts its prescription. */
+const MARGIN_MS = 365 * 24 * HOUR_MS;
+
+/** Nothing if it has no stated length. @param {Fhir} dosage */
+function hoursOf(dosage) {
+  const text = word(dosage?.text) || word(dosage?.patientInstruction);
+  const duration = dosage?.timing?.repeat?.boundsDuration;
+  if (choice(dosage, "asNeeded") || saysAsNeeded(text)) return undefined;
+  return duration ? hoursIn(duration.value, word(duration.code) || word(duration.unit)) : courseHoursIn(text);
+}
+
+/** Whether its course with all refills, or else its validity, ended over a year ago, and nobody has recorded it since. @param {Entry} entry @param {Fhir} resource @param {number} now in milliseconds */
+export function hasRunOut(entry, resource, now) {
+  const dates = [entry.date, ...entry.sources.map((source) => source.date)];
+  const starts = dosagesOf(resource).flatMap((dosage) => texts(dosage, "timing.repeat.boundsPeriod.start"));
+  const recorded = Math.max(...[...dates, ...starts].map((date) => Date.parse(date ?? "")).filter(Boolean));
+  const { numberOfRepeatsAllowed, validityPeriod } = resource.dispenseRequest ?? {};
+  const hours = dosagesOf(resource).reduce((sum, dosage) => sum + Number(hoursOf(dosage)), 0);
+  const fills = 1 + (Number(numberOfRepeatsAllowed) || 0);
+  const courseEnd = hours > 0 ? recorded + hours * fills * HOUR_MS : Number.NaN;
+  // Several national profiles put the period of use into an extension.
+  const periods = items(resource.extension).filter((extension) => /period/i.test(word(extension?.url)));
+  const stated = [word(validityPeriod?.end), ...periods.map((extension) => word(extension.valuePeriod?.end))];
+  const ends = [courseEnd, ...stated.map(Date.parse)].filter(Number.isFinite);
+  return ends.length > 0 && Math.max(...ends, recorded) + MARGIN_MS < now;
+}
