@@ -14,7 +14,7 @@ const PHONE = { viewport: { width: 390, height: 800 } };
 const normal = (text) => text.toLowerCase().replace(/\s+/g, " ").trim();
 const shows = (text, fact) => fact.every((choices) => choices.some((it) => normal(text).includes(normal(it))));
 
-/** Each starts on the page that two taps lead to from Home, and yields `[kind, isRight, what]` for each answer. */
+/** Each starts on the page that one tap on Home opens, and yields `[kind, isRight, what]` for each answer. */
 const QUESTIONS = {
   async *Medications(page, { medications, stopped }) {
     const rows = await page
@@ -91,7 +91,6 @@ await check(async (stage) => {
     const [patient, answers] = [await stage.visitor(`patient-${at}`, PHONE), expected(JSON.parse(text))];
     for (const [topic, ask] of Object.entries(QUESTIONS)) {
       await patient.go("#/");
-      await patient.click("Health");
       await patient.click(topic);
       for await (const [kind, isRight, what] of ask(patient.page, answers)) {
         if (isRight) right[kind] = (right[kind] ?? 0) + 1;

@@ -262,3 +262,12 @@ test("her own entry beside the hospital's raises no alarm", async () => {
   const text = await pageText("medications", [order({ text: "Once daily" }, { medicationCodeableConcept })], { own });
   assert.match(text, /^Current medications(?=.*Once daily)(?=.*Self-reported With my supper)(?!.*disagree)/);
 });
+
+test("a doctor's red box folds old critical results, and never a recent one", async () => {
+  const interpretation = [coded("http://terminology.hl7.org/CodeSystem/v3-ObservationInterpretation", "HH")];
+  const critical = (name, days, at) =>
+    measured(`100${at}-0`, name, 9, "mmol/L", { interpretation, effectiveDateTime: daysAgo(days) });
+  const old = ["Lactate", "Calcium", "Urea"].map((name, at) => critical(name, 900, at));
+  const text = await pageText("results", [...old, critical("Potassium", 1, 3)], { role: "practitioner" });
+  assert.match(text, /^Potassium: 9 mmol\/L[^:]* Older critical results: 3 Critical results/);
+});

@@ -50,9 +50,10 @@ export function entryRow(view, entry, repeats = []) {
 
 /** @param {View} view @param {Entry[]} repeats */
 function repeatFold(view, repeats) {
-  const title = t("Recorded {count} times", { count: repeats.length + 1 });
-  const list = () => rows(repeats, (entry) => entryRow({ ...view, isCompact: false }, entry), "");
-  return repeats.length > 0 && onDemand(title, list, "more-details repeats");
+  if (!repeats.length) return undefined;
+  const title = h("summary", {}, t("Recorded {count} times", { count: repeats.length + 1 }));
+  const list = rows(repeats, (entry) => entryRow({ ...view, isCompact: false }, entry), "");
+  return h("details", { class: "more-details repeats" }, title, list);
 }
 
 /** @param {import("../sdk/care.js").Detail} detail */

@@ -20,7 +20,7 @@ import { hasOnlyCode, measurementTraits, traitsOf } from "./traits.js";
 /** @typedef {{ isAbnormal: boolean, bounds: { low?: number, high?: number } }} Judged */
 /** @typedef {Care.Component & Judged & ReturnType<typeof measurementTraits> & { hasOnlyCode: boolean }} Component */
 /** @typedef {Care.Attachment & { layout?: import("../letters/layout.js").Layout, bytes(): Promise<import("../sdk.js").Bytes | undefined> }} Attachment */
-/** @typedef {Omit<Care.Entry, "components" | "attachments"> & Judged & ReturnType<typeof traitsOf> & { components?: Component[], attachments?: Attachment[], isSupply?: true, conflicts?: string[], doubts?: string[] }} Entry */
+/** @typedef {Omit<Care.Entry, "components" | "attachments"> & Judged & ReturnType<typeof traitsOf> & { components?: Component[], attachments?: Attachment[], isSupply?: true, joined?: Entry[], conflicts?: string[], doubts?: string[] }} Entry */
 /** @typedef {Omit<Care.Series, "latest" | "earlier"> & { latest: Entry[], earlier?: Entry[] }} Series */
 /** @typedef {{ [Topic in keyof Care.Chart]: Care.Chart[Topic] extends Care.Entry[] ? Entry[] : Care.Chart[Topic] extends Care.Series[] ? Series[] : Care.Chart[Topic] } & { kin: string[] }} Chart */
 /** @typedef {Care.Source} Source */

@@ -14,7 +14,7 @@ import { dateOf, headline, isRecent } from "./values.js";
 /** @import { Entry } from "./model.js" */
 /** @import { Health } from "./load.js" */
 
-/** More than this many notices of one kind are folded. Clinical alerts never are. */
+/** More than this many notices of one kind are folded. Alerts about medicines and recent results never are. */
 const UNFOLDED_MAX = 2;
 
 /** Clinicians get each alert and comparison. Patients get a few sentences. @param {Health} health @param {RegExp} [types] the FHIR types that the page is about */
@@ -24,18 +24,23 @@ export function alerts(health, types = /./) {
     !it.resources.length || it.resources.some((name) => types.test(name));
   const relevant = chart.alerts.filter(isRelevant);
   const isPatient = me.role === "patient";
-  /** @param {boolean} isOfRegistration */
-  const textsOf = (isOfRegistration) => {
-    const some = relevant.filter((alert) => (alert.kind === "identity") === isOfRegistration);
+  const entriesOf = relevant.length > 0 ? entryFinder(chart) : () => [];
+  const groups = Map.groupBy(relevant, ({ kind, resources }) => {
+    const entries = kind === "criticalResult" ? entriesOf(resources) : [];
+    const isOld = entries.length > 0 && !entries.some((entry) => isRecent(entry, me.now()));
+    return kind === "identity" ? "mismatches" : isOld ? "old" : "clinical";
+  });
+  const [clinical, old, mismatches] = /** @type {const} */ (["clinical", "old", "mismatches"]).map((name) => {
+    const some = groups.get(name) ?? [];
     return isPatient ? patientWarnings(health, some) : some.map((alert) => alertText(chart, alert));
-  };
-  const clinical = textsOf(false);
-  const mismatches = textsOf(true);
+  });
+  const oldTitle = t("Older critical results: {count}", { count: old.length });
   const mismatchTitle = t("The patient's details differ between records. Check that all belong to one person.");
   const comparisons = isPatient ? [] : (chart.comparisons ?? []).filter(isRelevant);
   return [
     ...(isPatient && types.test("Observation") ? readingNotices(health) : []),
-    clinical.length > 0 && callout("danger", points(clinical)),
+    clinical.length + old.length > 0 &&
+      callout("danger", clinical.length > 0 && points(clinical), old.length > 0 && folding(oldTitle, old)),
     mismatches.length > 0 && callout("warn", folding(mismatchTitle, mismatches)),
     comparisons.length > 0 && sideBySide(comparisons),
   ];

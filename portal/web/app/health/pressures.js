@@ -50,6 +50,7 @@ function joined(parts) {
     ...parts[0],
     ...asComponent(/** @type {Entry} */ ({ name: t("Blood pressure"), isAbnormal: false, bounds: {} })),
     hasOnlyCode: false,
+    joined: parts,
     components: parts.map(asComponent),
     details: [...details.values()],
     shortDetails: {},

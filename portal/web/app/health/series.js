@@ -38,7 +38,7 @@ export function seriesRow(view, series, day) {
       "span",
       { class: "result-name" },
       h("strong", { dir: "auto" }, testName(seriesName(series))),
-      results.some((it) => view.isNew?.(it)) && [" ", tag(t("New"))],
+      results.flatMap((result) => result.joined ?? result).some((entry) => view.isNew?.(entry)) && [" ", tag(t("New"))],
       h("small", {}, about.filter(Boolean).join(" · ")),
     ),
     h(
@@ -130,7 +130,7 @@ function historyTable(view, name, results) {
     .map((it) => [
       [writtenDay(dateOf(it)), h("small", {}, writtenTime(dateOf(it)))],
       h("div", { class: "entry" }, readings(it, { isExact: true }), h("div", {}, tagsOf(view, it)), particulars(it)),
-      [h("small", {}, sourcesOf(view, it)), rowActions(view, it)],
+      [h("small", {}, sourcesOf(view, it)), resultActions(view, it)],
     ]);
   const older = results.slice(TABLE_ROWS_AT_ONCE);
   return h(
@@ -139,5 +139,17 @@ function historyTable(view, name, results) {
     table(name, [t("Date"), t("Result"), t("Source")], cells),
     older.length > 0 &&
       onDemand(t("Show more ({count} left)", { count: older.length }), () => historyTable(view, name, older)),
+  );
+}
+
+/** The two pressures of a pair are entries of their own, and either can be wrong. @param {ChartView} view @param {Entry} result */
+function resultActions(view, result) {
+  if (!result.joined) return rowActions(view, result);
+  const parts = result.joined.map((part) => ({ name: shownName(part), buttons: rowActions(view, part) }));
+  const offered = parts.filter(({ buttons }) => buttons.children.length > 0);
+  return h(
+    "div",
+    {},
+    offered.map(({ name, buttons }) => [h("small", {}, name), buttons]),
   );
 }
