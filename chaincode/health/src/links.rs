@@ -21,8 +21,8 @@ use crate::{
     vocabulary::{Decision, Purpose, Role, vocabulary},
 };
 
-/// Most records of a link.
-pub const RECORDS_MAX: usize = 20;
+/// Most records of a link. The entries that a patient chooses can each have their own.
+pub const RECORDS_MAX: usize = 500;
 /// Most links of a patient that have not ended.
 pub const LINKS_MAX: usize = 20;
 /// Most openings of a link.

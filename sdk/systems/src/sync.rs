@@ -5,6 +5,7 @@
 //! ```
 
 mod copy;
+mod entries;
 mod heartbeat;
 mod inlining;
 mod journal;

@@ -1,6 +1,7 @@
 //! A record that was derived from another one, such as a passport, is hidden, retracted, withdrawn and erased with it (decision 45).
 //!
-//! Only direct derivations follow. Showing the source again leaves them hidden: the patient may have hidden them on their own account.
+//! Two steps follow: a visit's entry, and the passport that was made of that entry.
+//! Showing the source again leaves them hidden: the patient may have hidden them on their own account.
 
 use carecord_chaincode::{Context, ContractError, codes};
 
@@ -33,7 +34,7 @@ pub(crate) fn derive(context: &mut Context<'_>, id: Id, source: Id) -> Result<()
     if source.id == id {
         return Err(codes::VALUE.because("a record is not derived from itself").at("/sourceId"));
     }
-    let mut ids = Vec::from_iter(of(context, &source)?.into_iter().map(|it| it.id));
+    let mut ids = Vec::from_iter(direct(context, &source)?.into_iter().map(|it| it.id));
     if ids.contains(&id) {
         return Ok(());
     }
@@ -71,8 +72,21 @@ pub(super) fn is_source(record: &Record) -> bool {
     record.tags.iter().any(|tag| tag.as_str() == SOURCE_TAG)
 }
 
-/// The records that are derived from `source` and not erased.
+/// The records that follow `source` and are not erased, each once.
 pub(super) fn of(context: &mut Context<'_>, source: &Record) -> Result<Vec<Record>, ContractError> {
+    let mut records = direct(context, source)?;
+    for first in records.clone() {
+        for second in direct(context, &first)? {
+            if second.id != source.id && records.iter().all(|known| known.id != second.id) {
+                records.push(second);
+            }
+        }
+    }
+    Ok(records)
+}
+
+/// The records that are derived from `source` itself and not erased.
+fn direct(context: &mut Context<'_>, source: &Record) -> Result<Vec<Record>, ContractError> {
     if !is_source(source) {
         return Ok(Vec::new());
     }

@@ -28,7 +28,7 @@ json_object! {
 }
 
 json_object! {
-    /// What a patient's screening means for the caller. Both are false for a caller whose grants cover no record.
+    /// What a patient's screening means for the caller. Both are false for a caller who wrote no record, and whose grants cover none.
     pub struct Screening {
         /// Whether new records wait for the patient.
         pub enabled: bool,
@@ -146,7 +146,8 @@ pub(crate) fn get(
         match view.sight(context, &record)? {
             Sight::Waiting => return Ok(Screening { enabled, withheld: true }),
             Sight::Open => is_reader = true,
-            Sight::Closed => {}
+            // A synchronisation must not move entries to new records, which would then wait.
+            Sight::Closed => is_reader |= record.author == caller.id,
         }
     }
     Ok(Screening { enabled: is_reader, withheld: false })

@@ -115,18 +115,19 @@ fn a_derived_record_is_hidden_retracted_withdrawn_and_erased_with_its_source() {
     for (function, expected) in ends {
         let mut town = Town::new();
         people!(town: patient, author);
-        let [source, derived, other] =
-            [(); 3].map(|()| add_record(&mut town, &author, &patient.id));
+        let [source, derived, second_step, other] =
+            [(); 4].map(|()| add_record(&mut town, &author, &patient.id));
         for _ in 0..2 {
             let _: Value = town.ok(&author.identity, &["records:Derive", &derived, &source]);
         }
+        let _: Value = town.ok(&author.identity, &["records:Derive", &second_step, &derived]);
         let by = if function == "records:Withdraw" { &author } else { &patient };
         let _: Value = town.ok(&by.identity, &[function, &source]);
         let listed: Page<Record> = town.ok(&patient.identity, &["records:ListMine", "", "10"]);
         let state = |id: &str| {
             listed.items.iter().find(|it| it.id.as_str() == id).map(|it| (it.hidden, it.status))
         };
-        assert_eq!(state(&derived), expected, "{function}");
+        assert_eq!([state(&derived), state(&second_step)], [expected; 2], "{function}");
         assert_eq!(state(&other), Some((false, RecordStatus::Active)), "{function}");
     }
 }

@@ -25,7 +25,7 @@ const HEAD: &str = "sync.json";
 /// How far the position on disk may lag. After a restart, the changes of that time are listed again, which does no harm.
 const SINCE_LAG_S: i64 = 300;
 /// How charts are split into records. A patient whose records have an older layout is read again.
-pub(super) const LAYOUT: u32 = 1;
+pub(super) const LAYOUT: u32 = 2;
 
 pub(super) struct Journal {
     folder: PathBuf,
@@ -96,6 +96,12 @@ pub(super) struct Written {
     /// The duplicate account from which the record came.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) origin: Option<Id>,
+    /// The visit's record that this one follows on the ledger.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) follows: Option<Id>,
+    /// A MAC of the type and the name of its entry.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) subject: Option<Id>,
 }
 
 impl Page {

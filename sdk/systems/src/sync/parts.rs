@@ -1,12 +1,13 @@
-//! A chart in records: one for each visit with all that came about in it, and one for each other type of resource.
+//! A chart in records: one for each entry, one for each visit, and one for each type of resource that is left.
 //!
-//! So a patient can hide or share a visit, and a change rewrites little.
+//! So a patient can hide an entry or a visit, and a change rewrites little.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use carecord_sdk::card::Card;
 use serde_json::{Value, json};
 
+use super::entries::{VITAL_SIGNS, head_of, is_entry, visit_of};
 use super::placing::{is_supporting, is_visit};
 use crate::chart::Sheet;
 use crate::ehr::kind_of;
@@ -53,9 +54,9 @@ impl Part {
             head["link"] = deleted.iter().map(link).collect();
         }
         let content = text::bundle(head, &Vec::from_iter(entries));
-        let (card, is_retitled) = card_of(name, members, system);
+        let (card, title) = card_of(name, members, system);
         // Release 0.2.0 hashed the content alone. A record whose title is the same as then needs no new version.
-        let hashed = [content.as_str()].into_iter().chain(is_retitled.then(|| card.title()));
+        let hashed = [content.as_str()].into_iter().chain(title.as_deref());
         Self {
             digest: crate::digest(&Vec::from_iter(hashed)),
             resources: members.iter().map(|it| it.name.to_owned()).collect(),
@@ -84,29 +85,51 @@ impl Part {
     }
 }
 
-/// The card, and whether its title is another than the plain name of the resource or the type.
-fn card_of(part: &str, members: &[Member<'_>], system: &str) -> (Card, bool) {
+/// The card, and the title to hash if it is another than the plain name of the resource or the type.
+fn card_of(part: &str, members: &[Member<'_>], system: &str) -> (Card, Option<String>) {
     let kind = kind_of(part);
     let heads = Vec::from_iter(members.iter().filter(|it| kind_of(it.name) == kind));
-    let Some(head) = heads.first() else {
-        let title = if members.is_empty() { "Removed in the system" } else { "Visit" };
-        return (titled(title, system), !members.is_empty());
+    let named = heads.iter().find(|head| is_entry(part) && head.name == head_of(part));
+    let Some(head) = named.or(heads.first()) else {
+        let title = match members.is_empty() {
+            false => "Visit",
+            // Its entries may have moved to records of their own.
+            true if part == kind && kind != "Encounter" => "Empty record",
+            true => "Removed in the system",
+        };
+        return (titled(title, system), (!members.is_empty()).then(|| title.to_owned()));
     };
-    let plain = card(head.value, is_visit(part) || heads.len() == 1, system);
+    let is_dated = is_visit(part) || visit_of(part).is_some();
+    let plain = card(head.value, is_dated || named.is_some() || heads.len() == 1, system);
     let of_type = card(&json!({"resourceType": kind}), false, system);
+    let is_unnamed = plain.title() == of_type.title();
+    if is_unnamed && !is_visit(part) && !is_entry(part) && kind != "Patient" && !is_supporting(part)
+    {
+        // Other records have more of this type, so the type alone would promise a complete list.
+        let kinds = plural(of_type.title());
+        let card = titled(&format!("Other {}", kinds.to_lowercase()), system).over(plain);
+        // The title of earlier releases is hashed, because a new version would wait for the patient's screening.
+        return (card, Some(format!("{kinds} not linked to a visit")));
+    }
+    let drug =
+        members.iter().filter(|member| is_entry(part) && kind_of(member.name) == "Medication");
+    let drug = drug.map(|drug| card(drug.value, true, system)).next().filter(|_| is_unnamed);
+    let name = drug.as_ref().map_or(plain.title(), Card::title);
     let mut statuses = BTreeSet::from_iter(texts(head.value, "verificationStatus.coding.code"));
     statuses.insert(word(head.value, "status"));
     let title = match NEGATING.iter().find(|it| statuses.contains(**it)) {
         _ if kind == "Patient" || is_supporting(part) => None,
-        // The visits' records have more of this type, so the type alone would promise a complete list.
-        _ if !is_visit(part) && plain.title() == of_type.title() => {
-            Some(format!("{} not linked to a visit", plural(of_type.title())))
-        }
-        status => status.map(|it| format!("{} ({})", plain.title(), it.replace('-', " "))),
+        _ if head_of(part) == VITAL_SIGNS => Some("Vital signs".to_owned()),
+        Some(status) => Some(format!("{name} ({})", status.replace('-', " "))),
+        None => drug.is_some().then(|| name.to_owned()),
     };
     match title {
-        Some(title) => (titled(&title, system).over(plain), true),
-        None => (plain, false),
+        Some(title) => {
+            let card = titled(&title, system).over(plain);
+            let hashed = card.title().to_owned();
+            (card, Some(hashed))
+        }
+        None => (plain, None),
     }
 }
 

@@ -1,9 +1,10 @@
-//! Which records hold a resource. Whatever only one visit refers to is in that visit's record, so that it is hidden with it.
+//! Which records hold a resource. Whatever only one visit refers to belongs to that visit, so that it is hidden with it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
+use super::entries::{group_of, is_entry};
 use super::resources::Resources;
 use crate::ehr::kind_of;
 use crate::resource::texts;
@@ -31,14 +32,23 @@ const STANDING: [&str; 4] = ["AllergyIntolerance", "Coverage", "Encounter", "Pat
 /// The names of the parts that hold each resource.
 pub(super) type Places<'a> = BTreeMap<&'a str, BTreeSet<&'a str>>;
 
+/// The visit or the type that each of the patient's resources belongs to.
+///
 /// `withheld` has the hidden or erased parts that hold a resource: it must not come back in another.
-pub(super) fn place<'a>(resources: &'a Resources, withheld: &Places<'a>) -> Places<'a> {
+pub(super) fn group<'a>(resources: &'a Resources, withheld: &Places<'a>) -> Places<'a> {
     let (mut places, mut loose) = (Places::new(), BTreeSet::new());
     for (name, (held, value)) in &resources.all {
         let (name, closed) = (name.as_str(), withheld.get(name.as_str()));
         let part = match is_supporting(name) {
             true => closed.and_then(|it| it.get(kind_of(name))).copied(),
-            false => closed.and_then(|it| it.first().copied()).or(held.visit.as_deref()),
+            false => closed
+                .and_then(|parts| parts.first().copied())
+                .map(|part| match group_of(part) {
+                    // A result outside visits can be in a report's record.
+                    group if is_entry(part) && !is_visit(group) => kind_of(name),
+                    group => group,
+                })
+                .or(held.visit.as_deref()),
         };
         match part.or_else(|| is_standing(name, value).then(|| kind_of(name))) {
             Some(part) => drop(places.insert(name, BTreeSet::from([part]))),
@@ -47,6 +57,22 @@ pub(super) fn place<'a>(resources: &'a Resources, withheld: &Places<'a>) -> Plac
         }
     }
     place_loose(resources, &loose, &mut places);
+    places
+}
+
+/// The parts of all resources. `places` has their groups, and `chosen` has the parts of the entries that leave them.
+pub(super) fn place<'a>(
+    resources: &'a Resources,
+    mut places: Places<'a>,
+    chosen: &'a BTreeMap<&'a str, String>,
+    withheld: &Places<'a>,
+) -> Places<'a> {
+    for (name, parts) in places.iter_mut().filter(|(name, _)| !is_supporting(name)) {
+        let closed = withheld.get(name).and_then(|closed| closed.first().copied());
+        if let Some(part) = closed.or_else(|| chosen.get(name).map(String::as_str)) {
+            *parts = BTreeSet::from([part]);
+        }
+    }
     place_supporting(resources, &mut places);
     for name in resources.all.keys().map(String::as_str) {
         let own = || withheld.get(name).cloned().unwrap_or_else(|| BTreeSet::from([kind_of(name)]));

@@ -206,6 +206,26 @@ impl Resources {
         }
     }
 
+    /// A chart of resources that have ids, and name their visit in `encounter`.
+    #[cfg(test)]
+    pub(super) fn of(values: impl IntoIterator<Item = Value>) -> Self {
+        let mut resources = Self::default();
+        for value in values {
+            let name = format!("{}/{}", texts(&value, "resourceType")[0], texts(&value, "id")[0]);
+            let own = Some(name.as_str()).filter(|name| kind_of(name) == "Encounter");
+            let held = Held {
+                text: value.to_string(),
+                url: format!("https://ehr.invalid/{name}"),
+                visit: value["encounter"]["reference"].as_str().or(own).map(str::to_owned),
+                has_repeated_field: false,
+                shares_id: false,
+                reopened: None,
+            };
+            resources.insert(name, held, value);
+        }
+        resources
+    }
+
     pub(super) fn remove(&mut self, name: &str) {
         self.all.remove(name);
         self.by_address.retain(|_, it| it != name);

@@ -11,14 +11,15 @@ use carecord_health::ids::Id;
 use carecord_sdk::fhir::charts::Charted;
 
 use super::copy::LastCopy;
+use super::entries::{entries, visit_of};
 use super::inlining::{Inliner, take_binaries};
-use super::journal::{Journal, Page};
+use super::journal::{Journal, Page, Written};
 use super::notice;
 use super::parts::{Member, Part};
-use super::placing::{Places, is_supporting, is_visit, place};
+use super::placing::{Places, group, is_supporting, is_visit, place};
 use super::report::Report;
 use super::resources::{Resources, has_changed_person};
-use super::writing::Writer;
+use super::writing::{Undivided, Writer};
 use crate::ehr::{
     Cause, DELETED, Extent, Fetcher, Finding, Gap, Known, LeftOut, NOBODY, People, Server, kind_of,
 };
@@ -214,15 +215,22 @@ impl Update<'_> {
         let binaries = take_binaries(&mut draft.resources);
         let Draft { resources, unread, gaps, report } = draft;
         note_deletions(page, resources, unread, copy);
+        let resources = &*resources;
+        // Without a copy of what could not be read, a record cannot be written without losing that.
+        let is_lost = |name: &String| unread.contains(name) && !resources.all.contains_key(name);
+        let before = page.parts.clone();
+        let frozen = before
+            .iter()
+            .filter(|(part, it)| open.contains(*part) && it.resources.iter().any(is_lost));
+        let frozen = frozen.map(|(part, _)| part.clone()).collect();
+        let groups = group(resources, &withheld(&before, open));
+        let chart = Undivided { resources, entries: entries(resources, &groups), frozen: &frozen };
+        let open = &mut open.clone();
+        let chosen = Box::pin(self.writer.divide((self.person, page), &chart, open)).await?;
         let stored = page.parts.clone();
-        let mut withheld = Places::new();
-        for (part, written) in stored.iter().filter(|(part, _)| !open.contains(*part)) {
-            for name in &written.resources {
-                withheld.entry(name).or_default().insert(part);
-            }
-        }
+        let withheld = withheld(&stored, open);
         let closed = BTreeSet::from_iter(withheld.values().flatten().copied());
-        let places = place(resources, &withheld);
+        let places = place(resources, groups, &chosen, &withheld);
         let is_shown = |name: &str| !places[name].is_subset(&closed);
         let mut inliner = Inliner {
             fetcher: self.server.map(Fetcher::new),
@@ -243,16 +251,11 @@ impl Update<'_> {
             self.journal.keep_copy(self.person, &next)?;
         }
         self.journal.note_visits(self.person, resources.all.values().map(|(_, value)| value))?;
-        // Without a copy of what could not be read, a record cannot be written without losing that.
-        let is_lost = |name: &String| unread.contains(name) && !resources.all.contains_key(name);
-        let frozen = stored
-            .iter()
-            .filter(|(part, it)| open.contains(*part) && it.resources.iter().any(is_lost));
-        let frozen = frozen.map(|(part, _)| part.clone()).collect();
         let parts = self.parts(resources, (&places, &texts), page);
         let (written, stuck) =
-            self.writer.write((self.journal, self.person), page, parts, frozen).await?;
+            self.writer.write((self.journal, self.person), page, parts, frozen.clone()).await?;
         report.absorb(written);
+        report.absorb(Box::pin(self.writer.tie_to_visits(self.person, page)).await?);
         gaps.extend(stuck);
         Ok(closed_record_gap(&places, page, open))
     }
@@ -328,6 +331,17 @@ impl Update<'_> {
     }
 }
 
+/// The hidden or erased parts that hold each resource.
+fn withheld<'a>(parts: &'a BTreeMap<String, Written>, open: &BTreeSet<String>) -> Places<'a> {
+    let mut withheld = Places::new();
+    for (part, written) in parts.iter().filter(|(part, _)| !open.contains(*part)) {
+        for name in &written.resources {
+            withheld.entry(name).or_default().insert(part);
+        }
+    }
+    withheld
+}
+
 /// A gap if a hidden or erased record keeps out a resource that it never held. It names neither the type nor the reason.
 ///
 /// The resource gets no other record, because it may be an erased fact under a new id. What joins a closed visit is hidden with
@@ -341,7 +355,8 @@ fn closed_record_gap(places: &Places<'_>, page: &Page, open: &BTreeSet<String>) 
             parts.contains(part.as_str())
                 && !held.contains(name)
                 && !is_supporting(name)
-                && (!is_visit(part) || kind_of(name) == "AllergyIntolerance")
+                && (!(is_visit(part) || visit_of(part).is_some())
+                    || kind_of(name) == "AllergyIntolerance")
         })
     });
     keeps_out.then(|| Gap::new(Extent::Anything, Cause::Outdated, "something new", "is left out"))

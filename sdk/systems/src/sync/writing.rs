@@ -1,5 +1,6 @@
 //! Makes one patient's records equal to the parts of their chart. It can be broken off anywhere: the journal says first what is to happen.
 
+mod dividing;
 mod linked;
 mod misfiled;
 mod orphans;
@@ -15,6 +16,7 @@ use carecord_sdk::health::Person;
 use carecord_sdk::health::calls::records::unwritable;
 use futures::{StreamExt, stream};
 
+pub(super) use self::dividing::Undivided;
 use super::journal::{Journal, Page, Written};
 use super::notice;
 use super::parts::Part;
@@ -23,7 +25,7 @@ use super::report::Report;
 use crate::ehr::{Cause, Extent, Gap, KINDS, LeftOut, kind_of};
 use crate::ledger;
 
-const RECORDS_AT_ONCE: usize = 4;
+const RECORDS_AT_ONCE: usize = 8;
 
 // Why a record is not written.
 const HIDDEN: &str = "its patient has hidden, retracted or erased the record";
@@ -83,7 +85,7 @@ impl Writer {
             return Ok(());
         }
         self.find_successors(patient, page).await?;
-        let names = page.parts.keys().map(String::as_str).chain(KINDS);
+        let names = page.parts.keys().map(String::as_str).chain(KINDS).chain(["Patient"]);
         let names =
             BTreeMap::from_iter(names.map(|it| (self.record(patient, page, it), it.to_owned())));
         let ids = Vec::from_iter(names.keys().cloned());

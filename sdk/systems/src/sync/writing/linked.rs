@@ -10,6 +10,7 @@ use carecord_sdk::health::calls::office::account;
 
 use super::Writer;
 use crate::ehr::{KINDS, Known};
+use crate::sync::entries::is_entry;
 use crate::sync::journal::{Page, Written};
 use crate::sync::placing::is_visit;
 use crate::{NO_SUCH_FUNCTION, ledger};
@@ -73,6 +74,33 @@ impl Writer {
                 self.adopt(page, duplicate, &theirs);
                 page.is_unverified = true;
             }
+        }
+        Ok(())
+    }
+
+    /// Adds the duplicates' records of these parts, which the journal has lost. A closed one counts before the account's own.
+    pub(super) async fn recover_linked_entries(
+        &self,
+        (patient, page): (&Id, &mut Page),
+        names: &[&str],
+    ) -> Outcome<()> {
+        for duplicate in &page.origins() {
+            let both = |name: &str| [self.id(patient, name), self.id(duplicate, name)];
+            let ids = Vec::from_iter(names.iter().copied().flat_map(both));
+            let closed = self.closed(patient, &ids).await?;
+            let open = ledger(|| self.me.written(patient, &ids)).await?;
+            let stored = BTreeSet::from_iter(open.iter().map(|record| &record.id).chain(&closed));
+            let mut theirs = Page::default();
+            for name in names.iter().copied().filter(|name| is_entry(name)) {
+                let [own, other] = both(name);
+                if closed.contains(&other) {
+                    page.parts.remove(name);
+                }
+                if closed.contains(&other) || (stored.contains(&other) && !stored.contains(&own)) {
+                    theirs.parts.insert(name.to_owned(), Written::default());
+                }
+            }
+            self.adopt(page, duplicate, &theirs);
         }
         Ok(())
     }

@@ -57,7 +57,8 @@ impl Writer {
         // The right chart has no part with this visit's name.
         if !is_visit(name) {
             page.parts.insert(name.to_owned(), self.successor(patient, &record));
-            page.set_aside(name, record, written);
+            // A stranger's hidden entry must not keep the patient's own of that name out.
+            page.set_aside(name, record, Written { subject: None, ..written });
         }
     }
 
@@ -147,7 +148,7 @@ impl Writer {
     /// Reads one generation after another, until no part has a further one. Returns whether any part has a successor.
     ///
     /// A part skips the generations in which its chart had nothing for it.
-    async fn follow_successors(
+    pub(super) async fn follow_successors(
         &self,
         patient: &Id,
         page: &mut Page,

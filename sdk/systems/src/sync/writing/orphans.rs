@@ -1,6 +1,6 @@
 //! An orphan is a record that this synchronisation wrote, and that neither its journal nor its source knows any more.
 //!
-//! A record's id cannot be derived without the name of its visit. The id of its first data key therefore contains a MAC,
+//! A record's id cannot be derived without the name of its visit or entry. The id of its first data key therefore contains a MAC,
 //! which tells it from what the same user wrote by hand or for another system.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -41,7 +41,9 @@ impl Writer {
         let (mut report, mut gaps) = (Report::default(), Vec::new());
         let names = page.parts.keys().map(String::as_str).chain(KINDS).chain([notice::PART]);
         let known = BTreeSet::from_iter(names.map(|name| self.record(patient, page, name)));
-        let Some(emptied) = page.orphans.as_mut().filter(|_| !is_unread(VISIT)) else {
+        // Nothing says what an orphan holds, so it may be of any type that the source failed to deliver.
+        let Some(emptied) = page.orphans.as_mut().filter(|_| !KINDS.into_iter().any(&is_unread))
+        else {
             return Ok((report, gaps));
         };
         let list = || self.me.all_pages(|after, limit| list_written(patient, after, limit));
