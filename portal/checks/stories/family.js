@@ -79,7 +79,8 @@ async function writing({ stage, kid, name, doc, parent, doctor }) {
   await parent.page.getByLabel("Search by name").fill(doc.login);
   await parent.fill({ who: { label: `${doc.login} (HospitalA)` } });
   await (await parent.click("Give access")).sees("Access granted.");
-  await (await doctor.go(`#/patient/${kid.id}/documents`)).sees("Child health booklet");
+  await (await doctor.go(`#/patient/${kid.id}/documents`)).unfold("Source data and earlier versions");
+  await doctor.sees("Child health booklet");
   await parent.click("Their messages");
   await parent.sees(`Messages for ${name}`);
   await parent.fill({ subject: "Swimming", text: question });

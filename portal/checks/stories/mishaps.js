@@ -18,7 +18,7 @@ export async function mishaps(stage) {
   await context.clock.setSystemTime(Date.now() - 5 * HOUR_MS);
   await patient.click("Sign up");
   const words = await signUp(patient, "+447700900101", { name: `مريض تجريبي 🙂 ${"x".repeat(180)}` });
-  await patient.click("Documents");
+  await patient.go("#/records");
   for (const title of TITLES) await add(patient, title);
   await patient.sees(...TITLES);
   await patient.shot("odd-titles");
@@ -38,19 +38,18 @@ export async function mishaps(stage) {
   await patient.click("Order");
   await patient.sees("2026-02-31", /must not be given.*stopped/i, "order.json");
   await patient.shot("order");
-  await patient.click("Documents");
+  await patient.go("#/records");
   await patient.click(SCRIPT);
   await patient.page.goBack();
-  await patient.fill({ search: "STOPPED 2026-02" });
-  await patient.sees("No title matches your search.");
-  await patient.click("Search the full text");
-  await patient.sees("order.json");
-  await patient.misses(SCRIPT);
+  await patient.fill({ "chart-search": "STOPPED penicillin" });
+  await patient.sees("Matches: 1");
+  await patient.fill({ "chart-search": "onerror" });
+  await patient.sees("Matches: 3");
   await patient.shot("searched");
   await patient.click("Sharing");
   await patient.submit("Let a hospital add records", {}, "Connect the hospital");
   await patient.sees(/add records until/);
-  await patient.click("Documents");
+  await patient.go("#/records");
 
   await context.setOffline(true);
   const adding = add(patient, "Written in a tunnel");

@@ -53,11 +53,12 @@ export async function firstDay(stage) {
   await patient.click("Home");
   await patient.click("A new result");
   await patient.sees("Haemoglobin", "11.2 g/dL");
-  await patient.click("Documents");
+  await patient.go("#/records");
+  await patient.unfold("Source data and earlier versions");
   await patient.click(blood);
   await patient.sees("11.2 g/dL", "Range: 12 to 15.5 g/dL", "Below range");
   await patient.shot("record");
-  await patient.click("Documents");
+  await patient.go("#/records");
   await patient.click(letter);
   await patient.click("Hide");
   await patient.sees("The record is hidden", "Untitled document from ");
@@ -75,6 +76,8 @@ export async function firstDay(stage) {
   await doctor.click(name);
   await doctor.sees("11.2 g/dL");
   await doctor.click("Documents");
+  await doctor.unfold("Source data and earlier versions");
+  await doctor.sees(blood);
   await doctor.misses(letter);
   await doctor.shot("chart");
   await doctor.click(blood);

@@ -5,12 +5,12 @@ import { isReplaced } from "./entries/replacing.js";
 import { choice, field, form, lines } from "./forms.js";
 import { shownTitle } from "./health/stored-titles.js";
 import { titlesRevision } from "./health/titles.js";
-import { link, row, rows, tag } from "./parts.js";
+import { tag } from "./parts.js";
 import { all, CONTENT_BYTES_MAX, utf8 } from "./sdk.js";
 import { go } from "./shell.js";
-import { apart, day, isoDay, t } from "./texts.js";
+import { day, isoDay, t } from "./texts.js";
 import { Mistake } from "./trouble.js";
-import { ALL_KINDS, KINDS, said } from "./words.js";
+import { KINDS } from "./words.js";
 
 /** @import { Listed } from "./sdk.js" */
 /** @import { Session } from "./session.js" */
@@ -81,24 +81,6 @@ export const marksOf = (record, chart = []) => [
 /** @param {Listed} record */
 export const titleOf = (record) =>
   record.card ? shownTitle(record.card) : t("Untitled document from {day}", { day: day(record.created) });
-
-/** @param {Session} me @param {Listed} record @param {Listed[]} [chart] */
-export function recordRow(me, record, chart) {
-  const { id, card } = record;
-  const beneath = [day(recordDay(record)), said(ALL_KINDS, card?.kind), apart(card?.source ?? ""), me.authorOf(record)];
-  return row(link(`#/record/${id}`, titleOf(record)), beneath, marksOf(record, chart));
-}
-
-/** @param {Session} me @param {Listed[]} chart @param {string} none */
-export function timeline(me, chart, none) {
-  return [
-    h(
-      "div",
-      { class: "card" },
-      rows(chart.filter(isDocument), (record) => recordRow(me, record, chart), none),
-    ),
-  ];
-}
 
 /** @param {Session} me @param {string} patient */
 export function addForm(me, patient) {

@@ -1,7 +1,8 @@
 // Shows one record or shared file as what it is: clinical entries, a health credential, text, an image or a PDF.
 
+import { extensionOf } from "../../../sdk/javascript/src/formats/file-names.js";
 import { h } from "./dom.js";
-import { endingOf, fileShown, noteText, plainText, viewer } from "./files.js";
+import { fileShown, noteText, plainText, viewer } from "./files.js";
 import { entryRow } from "./health/entry.js";
 import { chartFrom } from "./health/model.js";
 import { entriesByTopic } from "./health/topics.js";
@@ -22,7 +23,7 @@ const NO_ID = "0".repeat(32);
 
 /** @param {Bytes} bytes @param {string} title @returns {Promise<{ shown: Child, ending: string }>} */
 export async function shownOf(bytes, title) {
-  const [text, ending] = [plainText(bytes), endingOf(bytes)];
+  const [text, ending] = [plainText(bytes), extensionOf(bytes)];
   const layout = fileLayout(bytes);
   if (layout) return { ending, shown: letter(layout) };
   if (text === undefined) return { ending, shown: viewer(bytes, title) };
@@ -64,7 +65,7 @@ function binariesIn(text) {
 }
 
 /** @param {Bytes} content @param {string} title */
-const chartIn = (content, title) =>
+export const chartIn = (content, title) =>
   chartFrom(
     {
       patient: NO_ID,

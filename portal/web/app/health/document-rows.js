@@ -11,7 +11,7 @@ import { recordAddress, sourceName } from "./entry.js";
 import { shownName } from "./names.js";
 import { missing } from "./notices.js";
 import { tagsOf } from "./tags.js";
-import { allEntries, TOPICS } from "./topics.js";
+import { allEntries, entryFinder, TOPICS } from "./topics.js";
 import { dateOf } from "./values.js";
 
 /** @import { Child } from "../dom.js" */
@@ -61,10 +61,16 @@ export function documentList(health) {
   const records = documentRecords(health);
   const listed = new Set(records);
   const entries = allEntries({ ...health.chart, enteredInError: [] }).filter(isDocumentEntry);
-  const documents = [
-    ...records.map((record) => recordLink(health, record)),
-    ...entries.map((entry) => entryLink(health, entry)),
-  ].sort(newestFirst);
+  const entriesOf = entryFinder(health.chart);
+  // Many notes have the same title, so each also names its visit.
+  const documentLink = (/** @type {Entry} */ entry) => {
+    const line = entryLink(health, entry);
+    const visits = entriesOf([entry.visit ?? ""]).map((visit) => apart(shownName(visit)));
+    return { ...line, about: [...visits, ...line.about] };
+  };
+  const documents = [...records.map((record) => recordLink(health, record)), ...entries.map(documentLink)].sort(
+    newestFirst,
+  );
   const others = health.records.filter((record) => isDocument(record) && !listed.has(record));
   const gaps = missing(health, TOPICS.notes.types);
   const none = gaps ? t("No document is in the records that could be read.") : noDocuments(health);

@@ -55,11 +55,11 @@ function vaccinations(health) {
   const isGiven = (/** @type {Entry} */ entry) =>
     entry.type === "Immunization" && entry.statusCode === "completed" && !entry.isDenial;
   const others = all.filter((entry) => !isGiven(entry));
-  return panel(
-    TOPICS.immunisations,
-    wholeList({ health }, all.filter(isGiven), t("The available records have no vaccination that was given.")),
-    others.length > 0 && [h("h3", {}, t("Not recorded as given")), wholeList({ health }, others)],
-  );
+  const none = t("The available records have no vaccination that was given.");
+  return [
+    panel(TOPICS.immunisations, wholeList({ health }, all.filter(isGiven), none)),
+    others.length > 0 && panel({ icon: "info", title: t("Not recorded as given") }, wholeList({ health }, others)),
+  ];
 }
 
 /** One HTML file that opens without the portal. @param {string} title @param {HTMLElement} content */

@@ -1,8 +1,9 @@
 // The whole chart and all messages as one web page, for the archive of everything.
 
+import { extensionOf } from "../../../../sdk/javascript/src/formats/file-names.js";
 import { isMessage } from "../chart.js";
 import { h } from "../dom.js";
-import { endingOf, noteText } from "../files.js";
+import { noteText } from "../files.js";
 import { fileLayout } from "../letters/read.js";
 import { letter } from "../letters/view.js";
 import { openMessages } from "../message.js";
@@ -55,7 +56,7 @@ async function entryItem(health, entry, files) {
   const links = [];
   for (const attachment of entry.attachments?.filter(isFile) ?? []) {
     const content = await attachment.bytes();
-    const name = content && `attachments/${files.length + 1}.${endingOf(content)}`;
+    const name = content && `attachments/${files.length + 1}.${extensionOf(content)}`;
     if (content && name) files.push({ name, content });
     links.push(name ? fileLink(name, attachment.title ?? entry.name) : faint(t("This file is damaged.")));
   }

@@ -20,7 +20,7 @@ import { dateOf } from "./values.js";
 /** @import { Entry } from "./model.js" */
 /** @import { Listed } from "../sdk.js" */
 /** @import { ChartView } from "./results.js" */
-/** @typedef {{ date: string, title: string, noted?: string, body(): Child }} Item `noted` is the date of its newest note that has a text */
+/** @typedef {{ date: string, until?: string, title: string, noted?: string, body(): Child }} Item `noted` is the date of its newest note that has a text */
 
 const VISITS_AT_ONCE = 20;
 const INLINE_BYTES_MAX = 100_000;
@@ -40,7 +40,8 @@ export function visitList(view) {
   items.sort((a, b) => time(b.date) - time(a.date));
   const [newest] = items.filter((it) => it.noted !== undefined).sort((a, b) => time(b.noted) - time(a.noted));
   const itemRow = (/** @type {Item} */ item) => {
-    const summary = [`${writtenDay(item.date)} · `, h("bdi", {}, item.title)];
+    const days = item.until ? `${writtenDay(item.date)} – ${writtenDay(item.until)}` : writtenDay(item.date);
+    const summary = [`${days} · `, h("bdi", {}, item.title)];
     if (item !== newest) return h("li", {}, onDemand(summary, item.body));
     return h(
       "li",
@@ -85,6 +86,7 @@ function chartItems(view) {
 /** @param {ChartView} view @param {Entry} visit @param {Entry[]} notes @param {Entry[]} others @returns {Item} */
 const visitItem = (view, visit, notes, others) => ({
   date: dateOf(visit),
+  until: visit.stay?.until !== visit.stay?.from ? visit.stay?.until : undefined,
   title: shownName(visit),
   noted: notes.filter(hasText).map((it) => dateOf(it) || dateOf(visit))[0],
   body: () => visitBody(view, visit, notes, others),

@@ -12,12 +12,14 @@ export function entryText(entry) {
   const codes = [entry, ...components].flatMap((part) => part.codes ?? []);
   const lines = [
     entry.value,
-    ...(entry.dose ?? []),
-    ...(entry.reactions ?? []),
+    ...(entry.shortDose ?? []),
+    ...(entry.shortReactions ?? []),
     ...components.map((part) => [`${part.name}:`, part.value, part.flag, part.remark].filter(Boolean).join(" ")),
     ...attachments.flatMap((file) => [file.layout ? readableText(file.layout) : file.text, file.title]),
     ...(entry.sections ?? []).flatMap((section) => [section.title, readableText(section.layout ?? [])]),
     readableText(entry.narrative ?? []),
+    ...(entry.dose ?? []),
+    ...(entry.reactions ?? []),
     ...details.map((detail) => detail.text),
     ...(entry.remarks ?? []),
     ...codes.map((code) => code.display),

@@ -1,6 +1,7 @@
 // The hits of a search by topic, always together with what could not be searched.
 
 import { h } from "../dom.js";
+import { isDocumentEntry } from "../health/document-list.js";
 import { linkRow, newestFirst } from "../health/document-rows.js";
 import { gapsIn, points } from "../health/notices.js";
 import { mayApply } from "../health/topics.js";
@@ -45,10 +46,11 @@ function statusOf(count, isComplete) {
   return isComplete ? t("Nothing found.") : t("No match in what could be searched. Some of the chart could not be.");
 }
 
-/** Hits by their name come first, then what still applies, then the newest. @param {Item[]} hits @param {RegExp[]} patterns */
+/** Hits by their name come first, then facts before texts, then what still applies, then the newest. @param {Item[]} hits @param {RegExp[]} patterns */
 function hitGroups(hits, patterns) {
   const named = new Set(hits.filter((hit) => hasAll(comparable(hit.title), patterns)));
-  const rank = (/** @type {Item} */ hit) => (named.has(hit) ? 0 : 2) + Number(hasEnded(hit.entry));
+  const rank = (/** @type {Item} */ hit) =>
+    (named.has(hit) ? 0 : 4) + (isText(hit) ? 2 : 0) + Number(hasEnded(hit.entry));
   const sorted = hits.toSorted((first, second) => rank(first) - rank(second) || newestFirst(first, second));
   return Array.from(
     Map.groupBy(sorted, (hit) => hit.topic),
@@ -61,6 +63,9 @@ function hitGroups(hits, patterns) {
       ),
   );
 }
+
+/** @param {Item} hit */
+const isText = ({ entry }) => !entry || isDocumentEntry(entry);
 
 /** @param {Entry} [entry] */
 const hasEnded = (entry) => !!entry && /^(Medication[RS]|Condition|Allergy|Flag)/.test(entry.type) && !mayApply(entry);
@@ -83,11 +88,11 @@ function hitRow(hit, patterns) {
 }
 
 /** For a hit by its title: the dose, the reaction, or the passage of a text. @param {Item} hit @param {RegExp[]} patterns @returns {Run[]} */
-function openingOf({ entry, text }, patterns) {
+function openingOf(hit, patterns) {
+  const { entry, text } = hit;
   const essentials = entry?.shortDose ?? entry?.shortReactions;
   if (essentials) return runsOf(essentials.join("; "), patterns);
-  const isText = !entry || entry.attachments || entry.type === "DiagnosticReport";
-  if (!isText) return [];
+  if (!isText(hit)) return [];
   const passage = snippetOf(text, patterns);
   return passage.length ? passage : snippetOf(text, [/(?=\S)/g]);
 }

@@ -10,6 +10,7 @@ import { healthOf } from "../../health/load.js";
 import { section, topicLinks } from "../../health/sections.js";
 import { actions, buttonLink, callout, card, download, faint, link, row, rows } from "../../parts.js";
 import { grantsFrom } from "../../sdk.js";
+import { searchBox } from "../../search/box.js";
 import { go } from "../../shell.js";
 import { moment, t } from "../../texts.js";
 import { Mistake } from "../../trouble.js";
@@ -52,6 +53,7 @@ export async function page(me, patient, topic = "") {
   const { title, banner, warnings } = await bannerOf(health, health.records.length > 0);
   const chart = health.records.length
     ? [
+        searchBox(health),
         topicLinks(base, topic, [["documents", t("Documents")]]),
         ...(topic === "documents" ? [documents(health)] : section({ health }, base, topic)),
       ]
