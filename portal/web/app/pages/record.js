@@ -1,6 +1,6 @@
 // One record. Showing this page is an access, and stands in the patient's trail.
 
-import { isMessage, marksOf, titleOf } from "../chart.js";
+import { chartOf, isMessage, marksOf, titleOf } from "../chart.js";
 import { shownOf } from "../content.js";
 import { h } from "../dom.js";
 import { endingOf, hasEnding, noteText, plainText, saveFile } from "../files.js";
@@ -12,6 +12,9 @@ import { composer } from "../messages/compose.js";
 import { actions, callout, card, deferred, facts, faint, folded, link, onDemand } from "../parts.js";
 import { forgetMessage } from "../requests/conversations.js";
 import { WHOLE_RECORD } from "../requests/entry.js";
+import { letterIn } from "../requests/referral-task.js";
+import { LETTER_BYTES_MAX, referralsOf } from "../requests/referrals.js";
+import { stateBox } from "../requests/rows.js";
 import { all, jsonIn, object, text } from "../sdk.js";
 import { go } from "../shell.js";
 import { day, moment, t } from "../texts.js";
@@ -61,7 +64,7 @@ export async function page(me, id, how) {
     content: [
       patient && [...patient.warnings, h("h2", { dir: "auto" }, title)],
       marks.some(Boolean) && actions(marks),
-      content ? await opened(me, record, content) : keyless,
+      content ? await opened(me, record, content, purpose) : keyless,
       h("div", { class: "card" }, about),
       content && purpose === "TREAT" && (await (await import("./clinician/issuing.js")).issuing(me, record, content)),
       record.owner === me.id && owners(me, record),
@@ -80,10 +83,12 @@ const patientBanner = (me, patient, purpose) =>
       warnings: [callout("warn", t("Could not be loaded: {part}", { part: t("Patient") }))],
     }));
 
-/** A file that was added here is saved under the name that it had. @param {Session} me @param {Listed} record @param {import("../sdk.js").Bytes} content */
-async function opened(me, record, content) {
+/** A file that was added here is saved under the name that it had. @param {Session} me @param {Listed} record @param {import("../sdk.js").Bytes} content @param {import("../model.js").Purpose} purpose */
+async function opened(me, record, content, purpose) {
   const { shown, ending } =
-    record.card?.kind === "study" ? studySheet(content) : await shownOf(content, titleOf(record));
+    record.card?.kind === "study"
+      ? studySheet(content)
+      : ((await referralLetter(me, record, content, purpose)) ?? (await shownOf(content, titleOf(record))));
   const [message, source] = [isMessage(record) ? messageIn(me, record, content) : [], record.card?.source ?? ""];
   const name = !message.length && hasEnding(source) ? source : `${titleOf(record)}.${ending}`;
   return h(
@@ -92,6 +97,27 @@ async function opened(me, record, content) {
     message.length ? message : shown,
     actions(button(t("Download"), () => saveFile(content, name))),
   );
+}
+
+/**
+ * The letter itself always says "active", so it is shown with the state of its request.
+ * @param {Session} me @param {Listed} record @param {import("../sdk.js").Bytes} content @param {import("../model.js").Purpose} purpose
+ */
+async function referralLetter(me, record, content, purpose) {
+  const letter = me.role !== "researcher" && record.size <= LETTER_BYTES_MAX && letterIn(record, content);
+  if (!letter) return undefined;
+  const records = purpose === "ETREAT" ? [record] : await chartOf(me, record.owner);
+  const { tasks } = await referralsOf({
+    me,
+    patient: record.owner,
+    records,
+    contents: new Map([[record.id, { content }]]),
+  });
+  const task = tasks.find(({ id }) => id === record.id);
+  return {
+    shown: h("div", { class: "stack" }, task && stateBox(me, task), noteText(letter.reason ?? "")),
+    ending: endingOf(content),
+  };
 }
 
 /** @param {import("../sdk.js").Bytes} content */

@@ -4,9 +4,10 @@ import { isMessage } from "../chart.js";
 import { filled, h } from "../dom.js";
 import { entryBody } from "../health/entry.js";
 import { healthOf } from "../health/load.js";
+import { shownName } from "../health/names.js";
 import { allEntries, resultsOf, TOPICS } from "../health/topics.js";
 import { composer } from "../messages/compose.js";
-import { actions, callout, card, deferred, link, rows } from "../parts.js";
+import { callout, card, deferred, link, rows } from "../parts.js";
 import { t, writtenDay } from "../texts.js";
 import { threadsWith } from "./conversations.js";
 import { isReferredTo, referenceTo } from "./entry.js";
@@ -75,7 +76,7 @@ async function requestsAbout({ me, patient, records, byId }, entry) {
 /** @param {Health} health @param {Entry} entry */
 function asking({ me, patient, byId }, entry) {
   const records = entry.sources.flatMap((source) => byId.get(source.record) ?? []);
-  const name = entry.date ? `${entry.name}, ${writtenDay(entry.date)}` : entry.name;
+  const name = entry.date ? `${shownName(entry)}, ${writtenDay(entry.date)}` : shownName(entry);
   const place = h("div", { class: "stack" });
   const choose = (/** @type {"question" | "correction"} */ kind) => {
     const isQuestion = kind === "question";
@@ -95,7 +96,12 @@ function asking({ me, patient, byId }, entry) {
   return card(
     t("Ask your clinician"),
     entry.sources.some((source) => source.role === "practitioner") &&
-      actions(option("question", t("Ask a question")), option("correction", t("Report a mistake"))),
+      h(
+        "div",
+        { class: "stack", role: "radiogroup", "aria-label": t("Ask your clinician") },
+        option("question", t("Ask a question")),
+        option("correction", t("Report a mistake")),
+      ),
     records.every((record) => record.hidden) &&
       callout(
         "warn",

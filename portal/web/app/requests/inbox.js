@@ -73,13 +73,16 @@ async function actionsOf(me, request, records) {
   const refusal = await whyNotWrite(me, patient);
   const verb = awaitsDecision(task) ? t("Answer the request") : t("Reply");
   const messages = shown.map(({ record }) => record);
+  // A colleague's request must still be there if it falls back.
+  const isOwn = task.holders.includes(me.id) || shown.every(({ to }) => to === me.id);
   const markRead = () => markSeen(me, records, messages).then(() => markFinished(me, records, messages));
   return [
     refusal && faint(refusal),
     actions(
       buttonLink(`#/messages/${patient}/${task.id}`, refusal ? t("Open") : verb, { main: true }),
       task.about && buttonLink(addressOfReference(patient, task.about), t("Show the entry")),
-      refusal || !isOpen(task) ? step(t("Mark as read"), markRead, false) : stepButtons(me, request),
+      !refusal && stepButtons(me, request),
+      (!isOpen(task) || (refusal && isOwn)) && step(t("Mark as read"), markRead, false),
     ),
   ];
 }

@@ -28,7 +28,7 @@ const LOG_PAGES_MAX = 100;
 const BACKDATED_SECONDS = 3600;
 /** The first look at the log goes this far back for referrals without a letter. */
 const UNLETTERED_SECONDS = 30 * DAY_SECONDS;
-const LETTER_BYTES_MAX = 64 << 10;
+export const LETTER_BYTES_MAX = 64 << 10;
 
 /** One page asks for the chart's entries and for the feed. @type {WeakMap<Listed[], ReturnType<typeof load>>} */
 const loaded = new WeakMap();

@@ -4,7 +4,7 @@ import { h } from "../dom.js";
 import { callout, link, row, tag } from "../parts.js";
 import { t } from "../texts.js";
 import { isOpen } from "./task.js";
-import { sentenceOf, stateTag, toneOf } from "./words.js";
+import { labelOf, sentenceOf, stateTag, toneOf } from "./words.js";
 
 /** @import { Child } from "../dom.js" */
 /** @import { Session } from "../session.js" */
@@ -22,4 +22,5 @@ export const requestRow = (me, patient, task, title, unread = 0) =>
 
 /** @param {Session} me @param {Task} task @param {Child[]} more */
 export const stateBox = (me, task, ...more) =>
-  task.stage !== "informed" && callout(toneOf(task), h("p", {}, stateTag(task), " ", sentenceOf(me, task)), ...more);
+  task.stage !== "informed" &&
+  callout(toneOf(task), h("strong", {}, labelOf(task)), h("p", {}, sentenceOf(me, task)), ...more);
