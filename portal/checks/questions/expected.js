@@ -1,11 +1,12 @@
 // The answers to a patient's questions, computed from the source files. This shares no code with the chart model.
 
 const ENDED = ["stopped", "completed", "cancelled", "entered-in-error", "not-taken"];
+const NUMBER_WORDS = { 1: "one", 2: "two" };
 const FLAGS = { H: "high", L: "low", N: "normal", A: "abnormal", HH: "critically high", LL: "critically low" };
 
 /** A row leaves out the hierarchy with which SNOMED CT ends a name. */
 export const withoutHierarchy = (name) =>
-  name.replace(/ \((finding|disorder|substance|product|organism|observable entity|clinical drug)\)$/, "");
+  name.replace(/ \((finding|disorder|situation|substance|product|organism|observable entity|clinical drug)\)$/, "");
 
 /** Any of these may name the concept. */
 const namesOf = (concept) =>
@@ -41,7 +42,9 @@ export function expected({ entry }) {
 
 function doseOf({ text, doseAndRate, asNeededBoolean }) {
   const amount = doseAndRate?.[0]?.doseQuantity?.value;
-  return [text, amount && `${amount}`, asNeededBoolean && "as needed"].filter(Boolean).map((it) => [it]);
+  // An instruction that has the amount as a word does not repeat it as a number.
+  const amounts = amount && [`${amount}`, ...(NUMBER_WORDS[amount] ? [`${NUMBER_WORDS[amount]} `] : [])];
+  return [text && [text], amounts, asNeededBoolean && ["as needed"]].filter(Boolean);
 }
 
 const allergyOf = ({ code, reaction = [] }) => [
