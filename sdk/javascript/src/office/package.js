@@ -25,9 +25,10 @@ const LOG_FILE = "access-log.txt";
 /**
  * All of it is held in memory. A version that does not open is listed as missing.
  * @param {Caller} me on the patient's channel @param {Approved} approved @param {FiledRecord[]} records
- * @param {(id: string) => string} nameOf a person or an organisation
+ * @param {(id: string) => string} chosenName of a person or an organisation
  */
-export async function disclosure(me, approved, records, nameOf) {
+export async function disclosure(me, approved, records, chosenName) {
+  const nameOf = (/** @type {string} */ id) => printableLine(chosenName(id));
   /** @type {[Entry[], PackageFile[]]} */
   const [entries, files] = [[], []];
   const omitted = [];
