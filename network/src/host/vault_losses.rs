@@ -10,6 +10,7 @@ use serde::Serialize;
 
 use crate::error::{Exit, Failure, Outcome};
 use crate::host::verdict::is_abandoned;
+use crate::output::printable_line;
 use crate::session::{Session, from_sdk};
 use crate::state::NodeEntry;
 
@@ -111,7 +112,7 @@ impl Losses {
 async fn findings_at(session: &Session, peer: &NodeEntry, channel: &str) -> Outcome<Vec<Finding>> {
     let vault = vault_of(session, peer, channel)?;
     let finding = |record: &str, state, acknowledged| Finding {
-        record: printable(record),
+        record: printable_line(record),
         channel: channel.to_owned(),
         node: peer.name.clone(),
         state,
@@ -145,12 +146,7 @@ fn vault_of(session: &Session, peer: &NodeEntry, channel: &str) -> Outcome<Vault
 
 impl From<Acknowledgement> for Acknowledged {
     fn from(Acknowledgement { by, at, reason }: Acknowledgement) -> Self {
-        let by = (!by.is_empty()).then(|| printable(&by));
-        Self { by, unix_s: at, reason: printable(&reason) }
+        let by = (!by.is_empty()).then(|| printable_line(&by));
+        Self { by, unix_s: at, reason: printable_line(&reason) }
     }
-}
-
-/// Another member chooses these texts, and they are printed.
-fn printable(text: &str) -> String {
-    text.replace(char::is_control, "")
 }

@@ -1,17 +1,21 @@
 //! How results are shown: tables for people, JSON for programs, progress on standard error.
 
 mod colour;
+mod printable;
 mod shell;
 #[cfg(feature = "cli")]
 mod terminal;
 mod tx_ids;
 
-use std::io::Write;
+use std::io::{IsTerminal, Write};
 
 use serde::Serialize;
 
 use crate::error::{Failure, Outcome};
 use colour::painted;
+#[doc(hidden)]
+pub use printable::printable_line;
+use printable::{printable_json, printable_text};
 #[doc(hidden)]
 pub use shell::shell_word;
 #[cfg(feature = "cli")]
@@ -61,9 +65,10 @@ impl Output {
         }
         let text = match self.format {
             Format::Json => {
-                tx_ids::to_json(value).expect("results are plain data and always have a JSON form")
+                let json = tx_ids::to_json(value);
+                printable_json(&json.expect("results are plain data and always have a JSON form"))
             }
-            Format::Table => table(),
+            Format::Table => printable_text(&table()),
         };
         line(&mut std::io::stdout().lock(), &text);
     }
@@ -77,9 +82,19 @@ impl Output {
     }
 
     /// Prints what `write` writes, or fails; the reader at the other end of a pipe may have had enough.
+    ///
+    /// A file or a pipe gets the bytes as they are. A terminal gets them as printable text.
     pub fn whole(self, write: impl FnOnce(&mut dyn Write) -> std::io::Result<()>) -> Outcome<()> {
         let mut out = std::io::BufWriter::new(std::io::stdout().lock());
-        match write(&mut out).and_then(|()| out.flush()) {
+        let written = if out.get_ref().is_terminal() {
+            let mut bytes = Vec::new();
+            write(&mut bytes).and_then(|()| {
+                out.write_all(printable_text(&String::from_utf8_lossy(&bytes)).as_bytes())
+            })
+        } else {
+            write(&mut out)
+        };
+        match written.and_then(|()| out.flush()) {
             Err(error) if error.kind() != std::io::ErrorKind::BrokenPipe => {
                 Err(Failure::file("standard output".as_ref(), &error))
             }
@@ -90,40 +105,40 @@ impl Output {
     /// Prints text for people; in JSON mode nothing.
     pub fn text(self, text: &str) {
         if self.format == Format::Table {
-            line(&mut std::io::stdout().lock(), text);
+            line(&mut std::io::stdout().lock(), &printable_text(text));
         }
     }
 
     /// Prints a remark beside the result.
     pub fn note(self, text: &str) {
         if !self.quiet {
-            line(&mut std::io::stderr().lock(), text);
+            line(&mut std::io::stderr().lock(), &printable_text(text));
         }
     }
 
     /// Prints a consequence that the user must not miss, even in quiet mode.
     pub fn warning(self, text: &str) {
-        Self { quiet: false, ..self }.note(&painted(colour::WARNING, text));
+        line(&mut std::io::stderr().lock(), &painted(colour::WARNING, &printable_text(text)));
     }
 
     /// Prints a failure.
     pub fn failure(self, failure: &Failure) {
         let text = match self.format {
-            Format::Json => failure.to_json().to_string(),
+            Format::Json => printable_json(&failure.to_json().to_string()),
             Format::Table => {
-                let said = failure.to_string();
+                let lines =
+                    [Some(failure.to_string()), failure.details_line(), failure.effect_line()];
+                let said = printable_text(&Vec::from_iter(lines.into_iter().flatten()).join("\n"));
                 let said = said.replacen("error", &painted(colour::BAD, "error"), 1);
                 let hint = format!("\n  {} ", painted(colour::ADVICE, "hint:"));
-                let said = said.replacen("\n  hint: ", &hint, 1);
-                let lines = [Some(said), failure.details_line(), failure.effect_line()];
-                Vec::from_iter(lines.into_iter().flatten()).join("\n")
+                said.replacen("\n  hint: ", &hint, 1)
             }
         };
         line(&mut std::io::stderr().lock(), &text);
     }
 }
 
-/// A closed pipe is not an error: `carecord … | head` ends early.
+/// `text` must be printable already, because it can have colour. A closed pipe is not an error: `carecord … | head` ends early.
 fn line(out: &mut impl Write, text: &str) {
     let _ = writeln!(out, "{text}");
 }

@@ -77,8 +77,7 @@ impl Names {
     /// Adds the names that somebody else has given, where this folder knows none.
     pub(crate) fn with(mut self, others: &BTreeMap<Id, String>) -> Self {
         for (id, name) in others {
-            let plain = String::from_iter(name.chars().filter(|letter| !letter.is_control()));
-            self.people.entry(id.clone()).or_insert(plain);
+            self.people.entry(id.clone()).or_insert_with(|| crate::output::printable_line(name));
         }
         self
     }

@@ -2,6 +2,7 @@
 
 mod accounts;
 mod evidence;
+mod extension;
 mod holds;
 mod lists;
 mod package;

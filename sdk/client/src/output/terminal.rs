@@ -7,7 +7,7 @@ use comfy_table::{ContentArrangement, Table, presets};
 use indicatif::{ProgressBar, ProgressStyle};
 
 use super::colour::{BAD, GOOD, painted};
-use super::{Output, line};
+use super::{Output, line, printable_line, printable_text};
 
 const SPINNER_INTERVAL: Duration = Duration::from_millis(80);
 /// Width of the column with the names of steps.
@@ -24,15 +24,16 @@ pub struct Step {
 impl Output {
     /// Begins a step; a spinner turns while it goes on, if somebody is watching.
     pub fn step(self, name: &str) -> Step {
+        let name = printable_line(name);
         let watched = std::io::stderr().is_terminal() && !self.quiet;
         let bar = watched.then(|| {
             let style = ProgressStyle::with_template(" {spinner} {prefix:14} {msg}")
                 .expect("the template is a constant");
-            let bar = ProgressBar::new_spinner().with_style(style).with_prefix(name.to_owned());
+            let bar = ProgressBar::new_spinner().with_style(style).with_prefix(name.clone());
             bar.enable_steady_tick(SPINNER_INTERVAL);
             bar
         });
-        Step { name: name.to_owned(), begun: Instant::now(), bar, quiet: self.quiet }
+        Step { name, begun: Instant::now(), bar, quiet: self.quiet }
     }
 }
 
@@ -42,7 +43,7 @@ impl Step {
     /// Says how far the step is.
     pub fn progress(&self, text: &str) {
         if let Some(bar) = &self.bar {
-            bar.set_message(text.to_owned());
+            bar.set_message(printable_line(text));
         }
     }
 
@@ -59,6 +60,7 @@ impl Step {
         }
         if !self.quiet {
             let name = &self.name;
+            let text = printable_text(text);
             let verdict = if ok { painted(GOOD, "ok") } else { painted(BAD, "!!") };
             let text =
                 format!(" {verdict} {name:STEP_WIDTH$} {text:58} {:>6.1} s", took.as_secs_f64());
@@ -86,7 +88,7 @@ pub fn table<const N: usize>(
     table.set_content_arrangement(ContentArrangement::Disabled);
     table.set_header(heading);
     for row in rows {
-        table.add_row(row);
+        table.add_row(row.map(|cell| printable_text(&cell)));
     }
     let lines: Vec<String> = table.lines().map(|line| line.trim_end().to_owned()).collect();
     lines.join("\n")

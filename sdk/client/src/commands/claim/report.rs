@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 use crate::claims::{Batch, Failed};
 use crate::commands::acting::Acting;
 use crate::error::{Failure, Outcome};
+pub(super) use crate::output::printable_line as plain;
 
 /// Prints `value` as JSON under the key `what`, or `text` for people.
 pub(super) fn print(
@@ -61,12 +62,6 @@ pub(super) fn first_failure(failed: &[Failed], done: usize) -> Option<Failure> {
 
 fn describe(Failed { item, failure }: &Failed) -> String {
     plain(&format!("{item}: {} ({})", failure.cause(), failure.code()))
-}
-
-/// Replaces the characters with which another user's text could control a terminal or reorder a line.
-pub(super) fn plain(text: &str) -> String {
-    let is_bidi = |it| matches!(it, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-    text.replace(|it: char| it.is_control() || is_bidi(it), " ")
 }
 
 /// A table cell for a value that can be absent.

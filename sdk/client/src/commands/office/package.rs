@@ -15,11 +15,13 @@ use carecord_sdk::health::CustodyVersion;
 use serde_json::{Value, json};
 
 use super::evidence::hash_of;
+use super::extension::{HEAD_BYTES, extension};
 use crate::clock::{moment, now_unix_s};
 use crate::codes::Code;
 use crate::commands::acting::Acting;
 use crate::commands::audit::log_table;
 use crate::error::{Failure, Outcome};
+use crate::output::printable_line;
 use crate::session::from_sdk;
 use crate::state::read_text;
 use crate::wallet::Names;
@@ -31,16 +33,6 @@ const OMITTED: &str = "a copy from the hospital's own system that was replaced o
 /// How a record begins that `carecord sync` has copied from a hospital's system.
 pub const SYNC_MARK: &str = "{\"meta\":{\"source\":\"urn:carecord:sync:";
 const LOG_FILE: &str = "access-log.txt";
-/// The bytes by which a file's type is recognised, their offset, and the extension.
-const SIGNATURES: [(&[u8], usize, &str); 6] = [
-    (b"%PDF", 0, "pdf"),
-    (b"\x89PNG", 0, "png"),
-    (b"\xff\xd8\xff", 0, "jpg"),
-    (b"DICM", 128, "dcm"),
-    (b"PK\x03\x04", 0, "zip"),
-    (b"{\\rtf", 0, "rtf"),
-];
-const HEAD_BYTES: u64 = 512;
 
 /// A package that is being written. It gets its name only when it is finished.
 pub(super) struct Package {
@@ -117,7 +109,7 @@ impl Package {
         let marks = Vec::from_iter(marks.into_iter().filter(|it| !it.is_empty()));
         self.index += &format!(
             "\n{}{}\n  version {}, stored {stored} by {author}\n  {}\n",
-            card.as_ref().map_or("(no title)", Card::title),
+            printable_line(card.as_ref().map_or("(no title)", Card::title)),
             String::from_iter(marks.iter().map(|it| format!(" [{it}]"))),
             version.version,
             file.clone().unwrap_or_else(|why| format!("MISSING {stem}: {why}")),
@@ -214,17 +206,4 @@ fn may_be_a_strangers(opened: &CustodyVersion, head: &[u8], request: &OfficeRequ
     let is_named = is_for_court && request.terms.records.contains(&opened.record.id);
     let is_unchecked = !opened.is_current || (opened.record.hidden && !is_for_court);
     head.starts_with(SYNC_MARK.as_bytes()) && is_unchecked && !is_named
-}
-
-/// Markup is named as text, so that opening it runs no script of its author's.
-fn extension(head: &[u8]) -> &'static str {
-    let known = SIGNATURES
-        .iter()
-        .find(|(bytes, at, _)| head.get(*at..).is_some_and(|it| it.starts_with(bytes)));
-    match known {
-        Some((.., extension)) => extension,
-        None if head.contains(&0) => "bin",
-        None if head.trim_ascii_start().starts_with(b"{") => "json",
-        None => "txt",
-    }
 }
