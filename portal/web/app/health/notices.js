@@ -48,7 +48,7 @@ export function alerts(health, types = /./) {
 
 /** @param {Health} health */
 const readingNotices = (health) =>
-  readingWarnings(health).map(({ title, advice }) => callout("danger", h("strong", {}, title), h("p", {}, advice)));
+  readingWarnings(health).map(({ title, steps }) => callout("danger", h("strong", {}, title), points(steps)));
 
 /** @param {import("../sdk/care.js").Comparison[]} comparisons */
 function sideBySide(comparisons) {

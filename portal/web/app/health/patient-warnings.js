@@ -61,14 +61,14 @@ export function readingWarnings({ chart, me }) {
       entry.danger === "high"
         ? t("Your reading of {value} on {day} is very high.", values)
         : t("Your reading of {value} on {day} is very low.", values);
+    const first = FIRST_STEPS[`${entry.codes?.[0]?.code} ${entry.danger}`] ?? t("Measure again.");
     const steps = [
-      FIRST_STEPS[`${entry.codes?.[0]?.code} ${entry.danger}`] ?? t("Measure again."),
-      t("If it is no better, call your doctor or the out-of-hours service now."),
+      `${first} ${t("If it is no better, call your doctor or the out-of-hours service now.")}`,
       t(
         "Call the emergency services if you have chest pain, shortness of breath, a severe headache, weakness, confusion, or trouble seeing or speaking.",
       ),
       t("Nobody has been notified of this reading."),
     ];
-    return { title, advice: steps.join(" ") };
+    return { title, steps };
   });
 }
