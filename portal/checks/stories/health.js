@@ -121,11 +121,13 @@ async function hiding({ stage, patient, first, add }) {
   await patient.fill({ subject: { label: "Mental health" } });
   await patient.click("Find records");
   await patient.sees("Doctors would no longer see these allergies: Latex", "could not be searched");
-  await patient.sees("could not be classified", /Cardiology.*Apixaban/);
+  await patient.sees(/cannot be separated, so they would be hidden too: Latex/);
+  await patient.unfold("could not be classified");
+  await patient.sees(/^Apixaban 5 mg · /);
   assert.match(await preview(), /Apixaban/);
   assert.doesNotMatch(await preview(), /Sertraline|Depressive/);
   await patient.shot("hide-by-subject");
-  await patient.click("Hide the selected records");
+  await patient.click("Hide the selected entries");
   await add(first, "Follow-up", note("2026-02-01", "Her depression is better."), allergy("Iodine", "Rash"));
   const coding = [{ system: "http://hl7.org/fhir/sid/icd-10", code: "F60.3" }];
   const later = await add(first, "Clinic", { ...condition(), code: { text: "EUPD", coding } });
@@ -142,7 +144,7 @@ async function hiding({ stage, patient, first, add }) {
   await doctor.misses(/EUPD|Iodine/);
   await patient.click("Your doctors cannot read new records until you check them");
   await patient.shot("check-new-records");
-  await patient.click("Hide the selected records");
+  await patient.click("Hide the selected entries");
   await (await chart()).sees("Apixaban");
   await doctor.misses(/Sertraline|Depress|EUPD|withheld until/);
   await doctor.click("Visit notes");

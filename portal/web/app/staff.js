@@ -13,15 +13,18 @@ const TYPING_MS = 250;
 /**
  * A search field and the choice that it fills; the choice is named "who".
  * @param {Session} me @param {string} label @param {() => [string, string][]} people those to choose from, among the names known now
+ * @param {Set<string>} [unlisted] those who are offered only if a search finds them
  */
-export function staffPicker(me, label, people) {
-  const [chooser, status] = [person(label, "who", people()), h("p", { role: "status" })];
+export function staffPicker(me, label, people, unlisted = new Set()) {
+  const offered = () => people().filter(([value]) => !unlisted.has(value));
+  const [chooser, status] = [person(label, "who", offered()), h("p", { role: "status" })];
   const select = /** @type {HTMLSelectElement} */ (chooser.querySelector("select"));
   let [typed, timer] = ["", 0];
   const find = async (/** @type {string} */ search) => {
     const found = await me.findStaff({ search });
+    for (const { id } of found) unlisted.delete(id);
     const listed = new Set(Array.from(select.options, (it) => it.value));
-    select.append(...people().flatMap(([value, text]) => (listed.has(value) ? [] : [h("option", { value }, text)])));
+    select.append(...offered().flatMap(([value, text]) => (listed.has(value) ? [] : [h("option", { value }, text)])));
     const matches = people().filter(([value]) => found.some(({ id }) => value.includes(id)));
     if (search !== typed) return;
     status.textContent = matches.length

@@ -55,8 +55,14 @@ export async function healthOf(me, patient, purpose = me.purpose, onListed = und
       ? last.chart
       : await snapshotOr(me, from, () => modelOf(loaded), snapshot);
   ownChart.set(me, { from, chart });
-  return healthFrom(loaded, chart);
+  return withReferrals(healthFrom(loaded, chart));
 }
+
+/** A referral's letter always says "active". Its real state is on the ledger. @param {Health} health */
+const withReferrals = async (health) =>
+  health.chart.other.some((entry) => entry.type === "ServiceRequest")
+    ? (await import("../requests/referral-entries.js")).withReferralStates(health)
+    : health;
 
 /** The chart as it would be with only some of its records. @param {Health} health @param {(record: Listed) => boolean} isKept */
 export const healthWith = (health, isKept) => built({ ...health, records: health.records.filter(isKept) });
@@ -136,7 +142,10 @@ async function healthOfOther(me, patient, purpose, onListed) {
   onListed?.(wanted);
   const [contents, build] = await opening;
   const reading = { me, patient, purpose, records, contents };
-  return healthFrom(reading, await build(reading));
+  const health = healthFrom(reading, await build(reading));
+  // The checks of a new order need the chart object that the model built, and nothing caches this one.
+  health.chart.other = (await withReferrals(health)).chart.other;
+  return health;
 }
 
 /** A health credential only repeats another record. @param {Listed} record */

@@ -2,6 +2,7 @@
 
 import { isMessage, PROFILE, titleOf } from "../chart.js";
 import { plainText } from "../files.js";
+import { hideRecords } from "../hiding/records.js";
 import { readPrivate, updatePrivate } from "../private-store.js";
 import { passagesOf, plain } from "../search.js";
 import { codingsIn, isAbout, isUnrelated, SUBJECTS, withoutLookalikes } from "./classes.js";
@@ -79,10 +80,14 @@ export async function recordsAbout(health, wanted) {
 function unclassifiedNames(entries) {
   const facts = entries.filter((it) => it.type !== "Encounter");
   const withFacts = namesByRecord(facts);
+  const byVisit = Map.groupBy(facts, (fact) => fact.visit);
   const tellsMore = (/** @type {Entry} */ visit) =>
-    visit.sources.some(({ record }) => {
-      const names = withFacts.get(record);
-      return !names || visit.details?.some(({ key = "", text }) => key.startsWith("reason") && !names.has(text));
+    visit.sources.some(({ record, resource }) => {
+      const names = new Set([
+        ...(withFacts.get(record) ?? []),
+        ...(byVisit.get(resource) ?? []).map(({ name }) => name),
+      ]);
+      return !names.size || visit.details?.some(({ key = "", text }) => key.startsWith("reason") && !names.has(text));
     });
   return namesByRecord([
     ...facts.filter((it) => !it.isDenial && !it.isToNonDrug && !it.codes?.some(isUnrelated)),
@@ -122,14 +127,15 @@ export async function unreviewed(health) {
   ]);
   const waiting = new Set(enabled ? await unscreened(health) : []);
   // The subjects are lost in a recovery, and unknown at another portal. The patient then checks each record.
-  const { found, unsearched, unclassified } = watched
+  const { found, linked, unsearched, unclassified } = watched
     ? await recordsAbout(health, watched)
-    : { found: [], unsearched: [...waiting].filter((it) => !it.hidden), unclassified: [] };
+    : { found: [], linked: new Map(), unsearched: [...waiting].filter((it) => !it.hidden), unclassified: [] };
   const reviewed = new Set(watched?.reviewed);
   return {
     watched,
     isScreening: enabled,
     waiting,
+    linked,
     found: found.filter((it) => waiting.has(it) || !reviewed.has(markOf(it))),
     unsearched: unsearched.filter((it) => waiting.has(it)),
     unclassified: new Map([...unclassified].filter(([it]) => waiting.has(it))),
@@ -164,7 +170,7 @@ async function hideUnasked(health, wanted, found) {
   const needed = namesByRecord(allEntries(health.chart).filter(isNeeded));
   const about = new Set((await recordsAbout(health, wanted)).found);
   const hidden = found.filter((it) => about.has(it) && !needed.has(it.id) && !isMessage(it) && it.author !== it.owner);
-  for (const record of hidden) await health.me.person.records.hide(record);
+  await hideRecords(health, hidden);
   // A record that the patient unhides later is not hidden again.
   await watchSubject(health, { words: [] }, hidden);
   return hidden;
@@ -183,10 +189,11 @@ const markOf = ({ commitment }) => commitment.slice(0, 10);
 /** @param {Entry} entry */
 const codesOf = ({ codes = [] }) => codes.map(({ system, code }) => `${system}|${code}`);
 
-/** These include what a reference leads to, such as the diagnosis behind a prescription. @param {Entry} entry */
+/** These include what a reference leads to, such as the diagnosis behind a prescription, but not the visit. @param {Entry} entry */
 const textsOf = ({ name, details = [], attachments = [] }) => [
   name,
-  ...[...details, ...attachments].map((it) => it.text ?? ""),
+  ...details.filter(({ key }) => key !== "encounter" && key !== "context").map((detail) => detail.text),
+  ...attachments.map((attachment) => attachment.text ?? ""),
 ];
 
 /** @param {Entry[]} entries */

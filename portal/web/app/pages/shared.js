@@ -3,8 +3,9 @@
 import { directAddress, openDirectFile } from "../../../../sdk/javascript/src/link/link.js";
 import { shownOf } from "../content.js";
 import { filled, h, landmark } from "../dom.js";
+import { saveFile } from "../files.js";
 import { button, field, fileField, fileText, form, lines } from "../forms.js";
-import { actions, callout, card, download, faint } from "../parts.js";
+import { actions, callout, card, faint } from "../parts.js";
 import { portal } from "../portal.js";
 import { openLink, readLink } from "../sdk/links.js";
 import { jsonIn, list, object, text, textOf, unbase64 } from "../sdk.js";
@@ -113,9 +114,9 @@ async function fileCard(file) {
     resource.resourceType === "DocumentReference" && Object.keys(resource).length === 3 ? list(resource.content) : [];
   const attachment = object(more.length ? undefined : only?.attachment);
   const [title, content] = [
-    text(attachment.title) || (resource.verifiableCredential ? t("Health credential") : t("Record")),
+    text(attachment.title) || (resource.verifiableCredential ? t("Health credential") : t("Health record")),
     attachment.data ? unbase64(text(attachment.data)) : file,
   ];
   const { shown, ending } = await shownOf(content, title);
-  return card(title, shown, actions(button(t("Download"), () => download(`${title}.${ending}`, content))));
+  return card(title, shown, actions(button(t("Download"), () => saveFile(content, `${title}.${ending}`))));
 }

@@ -13,7 +13,8 @@ import { passcodeOf, sealFile, writeLink } from "./link.js";
 /** @import { Person } from "../health/person.js" */
 /** @import { Portal } from "../portal.js" */
 /** @import { File } from "./link.js" */
-/** @typedef {{ until: number, openings: number, passcode?: string, label?: string }} Terms who has the link reads its label */
+/** @typedef {{ content: Bytes, records: Listed[] }} Excerpt FHIR that was taken from these records. They are not shared, but the link follows them. */
+/** @typedef {{ until: number, openings: number, passcode?: string, label?: string, excerpt?: Excerpt }} Terms who has the link reads its label */
 
 /** 8 MiB, and what sealing adds. */
 export const SHARED_BYTES_MAX = (8 << 20) + 4096;
@@ -24,7 +25,7 @@ const TYPES = { "89504e47": "image/png", ffd8ff: "image/jpeg", 25504446: "applic
 
 /** Answers the link, which nobody can show again, and its id on the ledger. @param {Person} me @param {Portal} portal @param {Listed[]} records @param {Terms} terms */
 export function shareByLink(me, portal, records, terms) {
-  const parts = [JSON.stringify([records.map((it) => it.id), terms.openings, terms.label])];
+  const parts = [JSON.stringify([followed(records, terms), terms.openings, terms.label])];
   const makePlan = () => ({ id: "" });
   return me.resumable("link", parts, makePlan, async (me, plan) => {
     // Nobody has learnt the address of a link that failed halfway, so a repeat ends it and makes a new one.
@@ -35,18 +36,31 @@ export function shareByLink(me, portal, records, terms) {
   });
 }
 
+/** The ids of the records that pause or end the link. @param {Listed[]} records @param {Terms} terms */
+const followed = (records, { excerpt }) => [
+  ...records.map((record) => record.id),
+  ...(excerpt?.records ?? []).map((record) => record.id).filter((id) => records.every((whole) => whole.id !== id)),
+];
+
 /** @param {Person} me @param {Portal} portal @param {Listed[]} records @param {Terms & { id: string }} terms */
 async function share(me, portal, records, terms) {
-  const [{ id, until, openings, label }, passcode] = [terms, passcodeOf(terms.passcode)];
+  const [{ id, until, openings, label, excerpt }, passcode] = [terms, passcodeOf(terms.passcode)];
   if ((label?.length ?? 0) > LABEL_LETTERS_MAX) throw invalid(`a label has at most ${LABEL_LETTERS_MAX} letters`);
-  if (records.reduce((sum, it) => sum + it.size, 0) > SHARED_BYTES_MAX)
+  if (records.reduce((sum, it) => sum + it.size, excerpt?.content.length ?? 0) > SHARED_BYTES_MAX)
     throw invalid(`a link takes at most ${SHARED_BYTES_MAX >> 20} MiB of records`);
   const [secret, key, { organisation, address }] = [base64url(random(32)), random(32), portal.network];
   // Nothing in the link may match its entry on the ledger: the id is random, and the link does not state its expiry.
   const [lookup, alias] = [hex((await sha256([secret])).subarray(0, 16)), randomId()];
-  await me.contracts.links.share({ id, portal: organisation, records: records.map((it) => it.id), until, openings });
+  const ids = followed(records, terms);
+  const { versions } = await me.contracts.links.share({ id, portal: organisation, records: ids, until, openings });
   try {
     const files = await Promise.all(records.map((record) => sealed(me, record, key, alias)));
+    if (excerpt) {
+      if (excerpt.records.some((record) => versions[ids.indexOf(record.id)] !== record.version))
+        throw invalid("a record has changed since the excerpt was made", "load the chart again");
+      const content = utf8(textOf(excerpt.content).replaceAll(me.id, alias));
+      files.unshift([FHIR, await sealFile(key, { type: FHIR, content })]);
+    }
     await portal.ask(
       "link",
       { id, lookup, files, passcode: passcode ? hex(await hmac(utf8(secret), [passcode])) : null },

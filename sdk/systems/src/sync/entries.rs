@@ -8,6 +8,7 @@ mod tests;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use carecord_health::records::DERIVED_MAX;
 use carecord_sdk::fhir::find;
 
 use super::placing::{Places, is_supporting, is_visit};
@@ -39,8 +40,8 @@ struct Limits {
     visit: usize,
 }
 
-/// Break-glass access opens 1,000 records of a chart, and the ledger lets 50 records follow a visit.
-const LIMITS: Limits = Limits { chart: 900, visit: 40 };
+/// Break-glass access opens 1,000 records of a chart, and passports can follow a visit too.
+const LIMITS: Limits = Limits { chart: 900, visit: DERIVED_MAX - 10 };
 /// Results are numerous, and must leave room for later diagnoses and medicines.
 const RESULT_LIMITS: Limits = Limits { chart: 500, visit: 25 };
 

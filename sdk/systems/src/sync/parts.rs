@@ -90,7 +90,7 @@ fn card_of(part: &str, members: &[Member<'_>], system: &str) -> (Card, Option<St
     let kind = kind_of(part);
     let heads = Vec::from_iter(members.iter().filter(|it| kind_of(it.name) == kind));
     let named = heads.iter().find(|head| is_entry(part) && head.name == head_of(part));
-    let Some(head) = named.or(heads.first()) else {
+    let Some(head) = named.or_else(|| heads.first()) else {
         let title = match members.is_empty() {
             false => "Visit",
             // Its entries may have moved to records of their own.
@@ -114,7 +114,7 @@ fn card_of(part: &str, members: &[Member<'_>], system: &str) -> (Card, Option<St
     let drug =
         members.iter().filter(|member| is_entry(part) && kind_of(member.name) == "Medication");
     let drug = drug.map(|drug| card(drug.value, true, system)).next().filter(|_| is_unnamed);
-    let name = drug.as_ref().map_or(plain.title(), Card::title);
+    let name = drug.as_ref().map_or_else(|| plain.title(), Card::title);
     let mut statuses = BTreeSet::from_iter(texts(head.value, "verificationStatus.coding.code"));
     statuses.insert(word(head.value, "status"));
     let title = match NEGATING.iter().find(|it| statuses.contains(**it)) {

@@ -1,64 +1,81 @@
-// Sharing records with somebody who has no account.
+// Sharing entries and documents with somebody who has no account.
 
-import { chartOf, isDocument, titleOf } from "../../chart.js";
-import { h } from "../../dom.js";
+import { isDocument, titleOf } from "../../chart.js";
+import { filled, h } from "../../dom.js";
 import { box, button, choice, countField, field, form } from "../../forms.js";
-import { actions, buttonLink, callout, empty, faint, panel, row, rows, tag } from "../../parts.js";
+import { healthOf, healthWith } from "../../health/load.js";
+import { allEntries } from "../../health/topics.js";
+import { excerptOf } from "../../hiding/excerpt.js";
+import { Items, listed, recordItem, recordsOf } from "../../hiding/items.js";
+import { revived } from "../../hiding/losses.js";
+import { Picker } from "../../hiding/picker.js";
+import { isSynchronised } from "../../hiding/records.js";
+import { actions, buttonLink, callout, deferred, empty, faint, onDemand, panel, row, rows, tag } from "../../parts.js";
 import { ended } from "../../permissions.js";
+import { readPrivate, updatePrivate } from "../../private-store.js";
 import { qrImage } from "../../qr.js";
 import { qr, SHARED_BYTES_MAX, shareByLink } from "../../sdk/links.js";
+import { utf8 } from "../../sdk.js";
 import { go } from "../../shell.js";
-import { apart, day, moment, t } from "../../texts.js";
+import { apart, moment, t } from "../../texts.js";
 import { Mistake } from "../../trouble.js";
 
 /** @import { Typed } from "../../forms.js" */
+/** @import { Health } from "../../health/load.js" */
+/** @import { Item } from "../../hiding/items.js" */
 /** @import { LinksLink } from "../../model.js" */
 /** @import { Listed } from "../../sdk.js" */
 /** @import { Session } from "../../session.js" */
 
-const RECORDS_MAX = 20;
+const DOCUMENTS_MAX = 20;
+/** The contract's limit. */
+const RECORDS_MAX = 500;
 /** The limit of SMART Health Links. */
 const LABEL_CHARS_MAX = 80;
-/** The newest ones are offered here; an older one on its own page. */
-const OFFERED = 50;
+/** In the private store: what each link carries, by its id. The ledger knows only the records. */
+const CONTENTS = "link-contents";
+const CONTENTS_MAX = 100;
 
 /** The link that was just made; it is shown once. @type {string | undefined} */
 let fresh;
 
 /** @param {Session} me @param {string} [chosen] a record */
 export async function page(me, chosen) {
-  const [links, chart] = await Promise.all([me.contracts.links.mine(), chartOf(me, me.id)]);
-  const titles = new Map(chart.map((it) => [it.id, titleOf(it)]));
-  const shareable = chart.filter((it) => isDocument(it) && !it.hidden && it.status === "active");
-  const [made, offered] = [fresh, shareable.filter((it, at) => at < OFFERED || it.id === chosen)];
+  const [links, health, contents] = await Promise.all([
+    me.contracts.links.mine(),
+    healthOf(me, me.id),
+    readPrivate(me, CONTENTS),
+  ]);
+  const items = new Items(await healthWith(health, (record) => !record.hidden));
+  const documents = items.health.records
+    .filter((record) => isDocument(record) && record.status === "active")
+    .filter((record) => !isSynchronised(health.contents.get(record.id)?.content))
+    .map(recordItem);
+  const made = fresh;
   fresh = undefined;
   const list = links.length
     ? rows(
         links.sort((a, b) => b.until - a.until),
-        (it) => linkRow(me, it, titles),
+        (link) => linkRow(health, link, contents?.[link.id]),
         "",
       )
     : empty("link", t("No links yet"), t("Create a link below. You can revoke it here at any time."));
-  const creating = offered.length
-    ? making(me, offered, chosen)
-    : empty(
-        "file",
-        t("Nothing to share yet"),
-        t("Add a document first. Hidden records cannot be shared."),
-        buttonLink("#/records", t("Go to Documents")),
-      );
+  const creating =
+    documents.length || allEntries(items.health.chart).length
+      ? making(items, documents, items.health.byId.get(chosen ?? ""))
+      : empty(
+          "file",
+          t("Nothing to share yet"),
+          t("Add a document first. Hidden records cannot be shared."),
+          buttonLink("#/records", t("Go to Documents")),
+        );
   return {
     title: t("Share by link"),
     content: [
       faint(t("Share selected records with someone who has no Carecord account, such as a doctor abroad.")),
       made && shown(made),
       panel({ icon: "link", title: t("Your links") }, list),
-      panel(
-        { icon: "edit", title: t("New link") },
-        creating,
-        offered.length < shareable.length &&
-          faint(t("Only your latest records are listed. To share an older one, open it under Documents.")),
-      ),
+      panel({ icon: "edit", title: t("New link") }, creating),
     ],
   };
 }
@@ -85,20 +102,29 @@ function shown(link) {
   );
 }
 
-/** @param {Session} me @param {LinksLink} link @param {Map<string, string>} titles */
-function linkRow(me, { id, records, status, until, openings }, titles) {
+/** @param {Health} health @param {LinksLink} link @param {string} [carried] */
+function linkRow({ me, byId }, { id, records, status, until, openings }, carried) {
+  const stored = records.map((record) => byId.get(record));
+  const titles = stored.map((record) => apart(record ? titleOf(record) : t("Erased record")));
   const isEnded = status === "ended";
   const end = () => me.contracts.links.revoke(id).then(() => go(ended()));
   return row(
-    records.map((it) => apart(titles.get(it) ?? t("Erased record"))).join(", "),
+    (stored.every(Boolean) && carried) || listed(titles),
     isEnded ? [] : [t("Expires {day}", { day: moment(until) }), t("Views left: {count}", { count: openings })],
     status === "paused" && tag(t("Paused while a record is hidden"), "warn"),
     isEnded ? tag(t("No longer active"), "plain") : button(t("Revoke link"), end),
   );
 }
 
-/** @param {Session} me @param {Listed[]} offered @param {string} [chosen] */
-function making(me, offered, chosen) {
+/** @param {Items} items @param {Item[]} documents @param {Listed} [record] whose page has led here */
+function making(items, documents, record) {
+  const consequences = h("div", { class: "stack" });
+  const onChange = () => filled(consequences, deferred(preview(items, picker.chosen)));
+  const document = documents.find((item) => item.records[0] === record);
+  const chosen = document ? [document] : record && items.in(record);
+  const groups = [...items.topics(), { title: t("Whole documents"), items: documents, isOpen: true }];
+  const picker = new Picker(groups, { chosen, onChange, followers: (item) => items.atVisit(item) });
+  onChange();
   const spans = /** @type {[string, string][]} */ ([
     ["1", t("One day")],
     ["7", t("One week")],
@@ -106,17 +132,15 @@ function making(me, offered, chosen) {
     ["365", t("One year")],
   ]);
   const fields = [
-    h(
-      "fieldset",
-      { class: "stack" },
-      h("legend", {}, t("Records to share")),
-      offered.map((it) => box(`${apart(titleOf(it))} (${day(it.card?.date ?? it.created)})`, it.id, it.id === chosen)),
-    ),
+    faint(t("Choose entries or whole topics. Hidden entries are not listed, and are never shared.")),
+    picker.element,
+    consequences,
+    nameOf(items.health) && box(t("Show my name to the reader"), "named", true),
     field(
       t("Heading for the reader (optional)"),
       "label",
-      { required: false, maxlength: LABEL_CHARS_MAX, dir: "auto", value: me.name?.slice(0, LABEL_CHARS_MAX) },
-      t("It says whose records these are. Anyone who has the link sees it, even without the passcode."),
+      { required: false, maxlength: LABEL_CHARS_MAX, dir: "auto" },
+      t("Anyone who has the link sees your name and this heading, even without the passcode."),
     ),
     choice(t("Valid for"), "days", spans, "7"),
     countField(t("Maximum number of views"), "openings", 3, 1, 100),
@@ -127,25 +151,50 @@ function making(me, offered, chosen) {
       t("Without a passcode, anyone who has the link can view these records."),
     ),
   ];
-  return form(fields, t("Create link"), (typed) =>
-    share(
-      me,
-      offered.filter((it) => typed.has(it.id)),
-      typed,
-    ),
-  );
+  return form(fields, t("Create link"), (typed) => share(items.health, picker.chosen, typed));
 }
 
-/** @param {Session} me @param {Listed[]} records @param {Typed} typed */
-async function share(me, records, { text }) {
-  if (
-    !records.length ||
-    records.length > RECORDS_MAX ||
-    records.reduce((sum, it) => sum + it.size, 0) > SHARED_BYTES_MAX
-  )
+/** What the reader would get besides the chosen names, and the entries as they would see them. @param {Items} items @param {Item[]} chosen */
+async function preview(items, chosen) {
+  const documents = recordsOf(chosen.filter((item) => !item.entry));
+  const inside = listed(documents.flatMap((record) => items.in(record)).map((item) => item.label));
+  const whole = inside && callout("warn", t("A document is shared as a whole, with: {names}", { names: inside }));
+  const excerpt = excerptFor(items.health, chosen, undefined);
+  if (!excerpt) return whole;
+  const { chartIn, shownOf } = await import("../../content.js");
+  const reading = () => deferred(shownOf(excerpt.content, t("Shared entries")).then(({ shown }) => shown));
+  return [
+    whole,
+    revived(items.health.chart, await chartIn(excerpt.content, "")),
+    onDemand(t("What the reader will see"), reading),
+  ];
+}
+
+/** The chosen entries as one file, if there are any. @param {Health} health @param {Item[]} chosen @param {string | undefined} name */
+function excerptFor({ chart, byId }, chosen, name) {
+  const entries = chosen.flatMap((item) => item.entry ?? []);
+  if (!entries.length) return undefined;
+  const { bundle, records } = excerptOf(chart, allEntries(chart), entries, { name });
+  return { content: utf8(JSON.stringify(bundle)), records: [...records].flatMap((id) => byId.get(id) ?? []) };
+}
+
+/** @param {Health} health */
+const nameOf = ({ me, chart }) => chart.patient.name || me.name;
+
+/** @param {Health} health @param {Item[]} chosen @param {Typed} typed */
+async function share(health, chosen, { text, has }) {
+  const { me } = health;
+  if (!chosen.length) throw new Mistake(t("Select at least one entry."));
+  const name = has("named") ? nameOf(health) : undefined;
+  const documents = recordsOf(chosen.filter((item) => !item.entry));
+  const excerpt = excerptFor(health, chosen, name);
+  const bytes = documents.reduce((sum, record) => sum + record.size, excerpt?.content.length ?? 0);
+  const records = new Set([...documents, ...(excerpt?.records ?? [])]);
+  if (documents.length > DOCUMENTS_MAX || records.size > RECORDS_MAX || bytes > SHARED_BYTES_MAX)
     throw new Mistake(
-      t("Select between 1 and {count} records, up to {size} MB in total.", {
-        count: RECORDS_MAX,
+      t("This is too much for one link. Select up to {entries} entries and {count} documents, of {size} MB in total.", {
+        entries: RECORDS_MAX - DOCUMENTS_MAX,
+        count: DOCUMENTS_MAX,
         size: SHARED_BYTES_MAX >> 20,
       }),
     );
@@ -153,8 +202,15 @@ async function share(me, records, { text }) {
     until: me.now() + 86_400 * Number(text("days")),
     openings: Number(text("openings")),
     passcode: text("passcode"),
-    label: text("label"),
+    label: [name, text("label")].filter(Boolean).join(": ").slice(0, LABEL_CHARS_MAX).toWellFormed(),
+    excerpt,
   };
-  fresh = (await shareByLink(me.person, me.portal, records, terms)).link;
+  const { id, link } = await shareByLink(me.person, me.portal, documents, terms);
+  const carried = listed(chosen.map((item) => apart(item.entry?.name ?? titleOf(item.records[0]))));
+  const added = (/** @type {Record<string, string> | undefined} */ old) =>
+    Object.fromEntries([...Object.entries(old ?? {}), [id, carried]].slice(-CONTENTS_MAX));
+  // The link exists and is shown only once. Without this note, its row names the records.
+  await updatePrivate(me, CONTENTS, added).catch(() => {});
+  fresh = link;
   go();
 }

@@ -6,6 +6,8 @@ import { circlesOf } from "../../circles.js";
 import { filled, h } from "../../dom.js";
 import { box, button, choice, form, typedIn } from "../../forms.js";
 import { given } from "../../grant.js";
+import { contentsOf } from "../../health/contents.js";
+import { isSynchronised } from "../../hiding/records.js";
 import { entriesBetween } from "../../log-pages.js";
 import { card, deferred, faint, folded, onDemand, row, rows, tiles } from "../../parts.js";
 import { ended, inForce, permissionRow } from "../../permissions.js";
@@ -36,6 +38,7 @@ export async function page(me) {
     writing(me),
   ]);
   const lasting = inForce(me, grants);
+  const systems = await syncAccounts(me, chart, grants);
   // Readers get the keys that they lack. After a failure, the next visit or sign-in tries again.
   setTimeout(() => location.hash === "#/sharing" && me.person.records.deliverKeys().catch(() => {}), DELIVERY_DELAY_MS);
   return {
@@ -56,7 +59,7 @@ export async function page(me) {
           faint(t("Revoking access also stops that person from adding records and sending you messages.")),
       ),
       deferred(downtimeCopies(me)),
-      card(t("Share with a clinician"), granting(me, chart.filter(isDocument), lasting)),
+      card(t("Share with a clinician"), granting(me, chart.filter(isDocument), lasting, systems)),
       folded(t("Block a clinician"), shuttingOut(me)),
       onDemand(t("Emergency access"), () => deferred(emergencySetting(me)), "card"),
       folded(t("Let a hospital add records"), writers),
@@ -103,13 +106,28 @@ async function mandateRows(me) {
     );
 }
 
-/** @param {Session} me @param {Listed[]} documents @param {Grant[]} lasting */
-function granting(me, documents, lasting) {
+/**
+ * The accounts that the patient knows only as the writers of a synchronisation. One may also be a person's, so a search still finds it.
+ * @param {Session} me @param {Listed[]} chart @param {Grant[]} grants
+ */
+async function syncAccounts(me, chart, grants) {
+  const registrations = chart.filter((record) => record.card?.kind === "patient" && record.status === "active");
+  const contents = await contentsOf(me, registrations);
+  const synchronised = registrations.filter((record) => isSynchronised(contents.get(record.id)?.content));
+  const sources = new Set(synchronised.map((record) => record.card?.source));
+  const accounts = new Set(synchronised.map((record) => record.author));
+  for (const record of chart) if (!sources.has(record.card?.source)) accounts.delete(record.author);
+  for (const { grantee } of grants) if ("subject" in grantee) accounts.delete(grantee.subject ?? "");
+  return accounts;
+}
+
+/** @param {Session} me @param {Listed[]} documents @param {Grant[]} lasting @param {Set<string>} systems */
+function granting(me, documents, lasting, systems) {
   const hidden = documents.filter((it) => it.hidden || it.status !== "active").length;
   const preview = h("p", { class: "notice", role: "status" });
   const untilOf = (/** @type {Typed} */ typed) => me.now() + DAY_SECONDS * Number(typed.text("days"));
   const fields = [
-    ...staffPicker(me, t("Clinician"), () => me.staff("practitioner")),
+    ...staffPicker(me, t("Clinician"), () => me.staff("practitioner"), systems),
     choice(
       t("Duration"),
       "days",

@@ -130,7 +130,6 @@ fn the_results_of_a_long_stay_leave_room_for_later_diagnoses() {
     let second = placed(&later, &Stored { parts, ..Stored::default() }, &[]);
     assert!(first.iter().all(|(name, part)| second[name] == *part));
     assert_eq!(BTreeSet::from_iter(second.values()).len(), 1 + LIMITS.visit);
-    assert!(LIMITS.visit < carecord_health::records::DERIVED_MAX);
 }
 
 #[test]
