@@ -134,5 +134,5 @@ async function referring({ stage, doctor, author, patient }) {
   await doctor.sees("Revoked by the patient");
   await patient.consent.endAccess(author.id);
   await doctor.click("Refresh");
-  await doctor.sees("Ended with your access");
+  await doctor.sees(/^Ended$/);
 }

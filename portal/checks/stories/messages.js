@@ -60,6 +60,7 @@ async function answering({ stage, cleo, dan, doctor }) {
   await doctor.shot("inbox");
   assert.deepEqual((await doctor.saved("Download")).buffer, FILE.buffer);
   await doctor.click("Mark as read", "Dan Synthetic");
+  await doctor.misses("Plain text from a script");
   await doctor.click("Reply", "My new tablets");
   await doctor.fill({ text: stage.secret("Please call the emergency number now.") });
   await doctor.click("Send");
@@ -67,7 +68,8 @@ async function answering({ stage, cleo, dan, doctor }) {
   assert.ok((await cleo.person.records.mine()).some((it) => it.card.title === FILE.name));
   await doctor.go("#/inbox");
   await doctor.misses("chest pain");
-  await doctor.click("Mark as read", "Without a subject");
+  await doctor.click("Close without a reply", "Without a subject");
+  await doctor.sees("No open messages or requests.");
 }
 
 async function reading({ cleo, patient }) {
@@ -83,7 +85,7 @@ async function reading({ cleo, patient }) {
   const tablet = await cleo.open();
   await tablet.go("#/messages");
   await tablet.sees("My new tablets");
-  await tablet.misses("unread");
+  assert.equal(await tablet.page.locator("main li", { hasText: "My new tablets" }).getByText("unread").count(), 0);
   await tablet.page.context().close();
 }
 
@@ -103,7 +105,7 @@ async function quiet({ stage, cleo, dan, doc, doctor }) {
   await device.close();
   await whileFailing(doctor, /\/api\/private\//, () => doctor.go("#/inbox"));
   await doctor.sees("CR-POR-007", "No open referrals.", "No open alerts.");
-  await doctor.misses("No unread messages.");
+  await doctor.misses("No open messages or requests.");
 }
 
 async function addressing(cast) {
@@ -144,10 +146,10 @@ async function refill({ stage, cleo, doc, patient, doctor, grant }) {
   await (await doctor.go(`#/patient/${cleo.id}/medications`)).sees(/Refill requested on .*, no answer yet/);
   await (await doctor.go("#/inbox")).click("Answer the request");
   await doctor.sees("to you");
-  await doctor.fill({ refill: { label: "Approve" }, note: stage.secret("Collect it at the front desk.") });
+  await doctor.fill({ decision: { label: "Approve" }, note: stage.secret("Collect it at the front desk.") });
   await doctor.shot("refill-decision");
   await doctor.click("Send the decision");
-  await doctor.sees("Refill approved on");
+  await doctor.sees(`${doc.login} approved it on`);
   await doctor.misses("Send the decision");
   await (await patient.go("#/health/medications")).sees("Refill approved on");
   await patient.shot("refill-approved");
