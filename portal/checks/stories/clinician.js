@@ -83,6 +83,8 @@ async function prescribing({ doctor, author, patient }) {
 async function earlierVersions({ stage }) {
   const patient = await stage.visitor("charted");
   await patient.go("#/records");
+  await patient.unfold("Source data and earlier versions");
+  await patient.sees("Withdrawn");
   const rows = (hasText) => patient.page.locator("main li", { hasText });
   const titles = async (tag) => (await rows(tag).getByRole("link").allInnerTexts()).sort();
   assert.deepEqual(await titles("Earlier version"), ["Ibuprofen 400 mg", "Progress note"]);

@@ -3,7 +3,7 @@
 import { chartOf, isMessage, marksOf, titleOf } from "../chart.js";
 import { shownOf } from "../content.js";
 import { h } from "../dom.js";
-import { endingOf, hasEnding, noteText, plainText, saveFile } from "../files.js";
+import { hasEnding, noteText, plainText, saveFile } from "../files.js";
 import { button, choice, field, form } from "../forms.js";
 import { forgetRecord } from "../health/load.js";
 import { announceRename } from "../health/titles.js";
@@ -116,14 +116,14 @@ async function referralLetter(me, record, content, purpose) {
   const task = tasks.find(({ id }) => id === record.id);
   return {
     shown: h("div", { class: "stack" }, task && stateBox(me, task), noteText(letter.reason ?? "")),
-    ending: endingOf(content),
+    ending: "json",
   };
 }
 
 /** @param {import("../sdk.js").Bytes} content */
 function studySheet(content) {
   const sheet = plainText(content) ?? "";
-  return { shown: noteText(text(object(jsonIn(sheet)).description) || sheet), ending: endingOf(content) };
+  return { shown: noteText(text(object(jsonIn(sheet)).description) || sheet), ending: "json" };
 }
 
 /** What only its patient does with it. @param {Session} me @param {Listed} record */

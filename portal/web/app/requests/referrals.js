@@ -7,7 +7,7 @@ import { readPrivate, updatePrivate } from "../private-store.js";
 import { recentReferrals } from "../recent.js";
 import { all, grantsFrom, PAGE_ENTRIES, since } from "../sdk.js";
 import { leaversAmong } from "./people.js";
-import { courseOnLedger, coursesInLog, letterIn, paired, referralTasks } from "./referral-task.js";
+import { courseOnLedger, coursesInLog, hasComeBack, letterIn, paired, referralTasks } from "./referral-task.js";
 import { DAY_SECONDS, isOpen } from "./task.js";
 
 /** @import { Health } from "../health/load.js" */
@@ -50,7 +50,7 @@ async function load(listing) {
     const peopleIn = (/** @type {typeof pairs} */ some) =>
       some.flatMap(({ letter, course }) => [course?.from, letter?.record.author, letter?.to ?? course?.to]);
     const [hasLeft] = await Promise.all([
-      leaversAmong(me, peopleIn(pairs.filter(({ course }) => course && isOpen(course)))),
+      leaversAmong(me, peopleIn(pairs.filter(({ course }) => course && (isOpen(course) || hasComeBack(course))))),
       me.lookUp(peopleIn(pairs).filter((id) => id !== undefined)),
     ]);
     return { tasks: referralTasks(pairs, hasLeft, me.now()), isComplete };

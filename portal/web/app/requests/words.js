@@ -132,7 +132,9 @@ function referralSentences(me, task) {
     unknown: t("It is not known here whether this referral was accepted."),
   };
   const mustAsk = me.role === "patient" && (task.needsPatient || task.stage === "unknown");
-  const advice = t("Ask {name} or your hospital what happens next.", { name: nameIn(me, task.requester) });
+  const advice = task.holders.includes(task.requester ?? "")
+    ? t("Ask {name} or your hospital what happens next.", { name: nameIn(me, task.requester) })
+    : t("Ask your hospital what happens next.");
   return [sentences[task.stage], mustAsk && advice];
 }
 
