@@ -74,8 +74,11 @@ async function check(me, patient, chart, pending, unreadIds) {
       const questions = thread.questions.filter(({ record }) => pendingIds.has(record.id));
       // Older messages on several topics share one conversation, so an answer there may be to another message.
       const isLoose = conversation.id === GENERAL || task.stage === "lapsed";
+      const ownLast = conversation.messages.findLastIndex(({ record }) => record.author === me.id);
+      const unanswered = isLoose ? conversation.messages.slice(ownLast + 1) : [];
       const unread = questions.filter(
-        ({ record, to }) => isLoose && unreadIds.has(record.id) && (to ?? me.id) === me.id,
+        (message) =>
+          unanswered.includes(message) && unreadIds.has(message.record.id) && (message.to ?? me.id) === me.id,
       );
       const waiting = { ...thread, patient, shown: isOpen(task) ? questions : unread };
       if (!waiting.shown.length) {
