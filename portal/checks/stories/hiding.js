@@ -102,6 +102,7 @@ async function sharing(stage, patient) {
   await patient.misses(/Sertraline|Depression/);
   await patient.unfold("Medications (2)");
   await tick(patient, "Select all 2: Medications");
+  await patient.sees("What you selected mentions these hidden entries: Gout");
   await patient.shot("link-entries");
   await patient.click("Create link");
   const address = await patient.page.locator("main code").textContent();

@@ -316,7 +316,7 @@ test("attachments arrive as a Binary or as raw bytes, from this server only, and
   assert.deepEqual([await filled(), await missing()], [expected, ["DiagnosticReport", "DocumentReference"]]);
 });
 
-test("a hidden visit takes along what only it refers to, and no title promises a whole list", async (t) => {
+test("a hidden visit takes along what only it refers to, and each entry has its own title", async (t) => {
   const it = await scene(t);
   const second = { ...VISIT, id: "f", type: [{ text: "Second" }] };
   const report = { status: "final", code: concept("panel"), result: [{ reference: "Observation/member" }] };
@@ -335,16 +335,18 @@ test("a hidden visit takes along what only it refers to, and no title promises a
   });
   const records = await it.records();
   assert.deepEqual(records.map(({ card }) => card.title).sort(), [
+    "Document reference",
     "Encounter",
     "Lupus (refuted)",
-    "Observations not linked to a visit",
     "Patient",
     "Second",
+    ...["glucose", "glucose", "glucose", "panel", "secret", "shared", "shared"],
   ]);
-  const visit = records.find(({ card }) => card.title === "Encounter");
-  assert.ok(visit.text.includes(btoa("secret")));
-  const others = records
-    .filter((other) => other !== visit)
+  await it.person.records.hide(records.find(({ card }) => card.title === "Encounter"));
+  const afterwards = await it.records();
+  assert.ok(afterwards.some(({ hidden, text }) => hidden && text.includes(btoa("secret"))));
+  const others = afterwards
+    .filter(({ hidden }) => !hidden)
     .map(({ text }) => text)
     .join();
   assert.doesNotMatch(others, new RegExp(`secret|${btoa("secret")}`));
@@ -367,16 +369,17 @@ test("a drug in a record of its own moves into its hidden visit, and does not co
 
 test("without a copy, a record whose resources cannot be read is left as it is", async (t) => {
   const it = await scene(t);
+  const report = about("DiagnosticReport", "r", "1", { status: "final", code: concept("panel"), ...AT_VISIT });
+  it.server.resources.push({ ...report, result: [{ reference: "Observation/a" }] });
   await it.sync();
   asReleased(it);
-  it.server.resources.push(
-    condition("in-visit", AT_VISIT),
-    about("Flag", "f", "1", { status: "active", code: concept("x") }),
-  );
+  it.server.resources.at(-1).status = "amended";
+  it.server.resources.push(about("Flag", "f", "1", { status: "active", code: concept("x") }));
   it.server.mischief = ({ pathname }) => (pathname.includes("/Observation") ? [403] : undefined);
   await it.sync();
-  assert.deepEqual(await it.names(), [...ALL, "Flag/f"].sort());
-  assert.deepEqual(await it.missing(), ["Condition", "Encounter", "Observation"]);
+  assert.deepEqual(await it.names(), [...ALL, "DiagnosticReport/r", "Flag/f"].sort());
+  assert.equal((await it.chart()).find(({ id }) => id === "r").status, "final");
+  assert.deepEqual(await it.missing(), ["DiagnosticReport", "Observation"]);
 });
 
 test("a hidden visit stays hidden if the journal is lost and its Encounter cannot be read", async (t) => {

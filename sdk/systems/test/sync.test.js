@@ -21,12 +21,12 @@ const scene = (t) => sceneOn(net, t);
 
 test("what is new is written once, and corrections, deletions and returns follow", async (t) => {
   const { server, sync, names, chart } = await scene(t);
-  assert.deepEqual([(await sync()).records, (await sync("--via", "everything")).records, await names()], [3, 0, ALL]);
+  assert.deepEqual([(await sync()).records, (await sync("--via", "everything")).records, await names()], [5, 0, ALL]);
   const whole = structuredClone(server.resources);
   server.resources[2].status = "corrected";
   server.resources.length = 3;
   const { records, emptied } = await sync();
-  assert.deepEqual([records, emptied, (await chart()).find((it) => it.id === "a").status], [1, 1, "corrected"]);
+  assert.deepEqual([records, emptied, (await chart()).find((it) => it.id === "a").status], [1, 2, "corrected"]);
   assert.equal((await names()).length, 3);
   server.resources = whole;
   await sync();
@@ -75,8 +75,9 @@ test("a deleted visit that the journal lacks is emptied, and the writer's other 
   rmSync(`${net.dir}/sync/${name}`, { recursive: true });
   server.resources.splice(1, 2);
   assert.equal((await sync()).emptied, 0);
-  await net.run("record", "unhide", visit.id, "--as", name);
-  assert.deepEqual([(await sync()).emptied, (await sync()).emptied], [1, 0]);
+  const hidden = (await person.records.mine()).filter((record) => record.hidden);
+  for (const { id } of hidden) await net.run("record", "unhide", id, "--as", name);
+  assert.deepEqual([(await sync()).emptied, (await sync()).emptied], [2, 0]);
   assert.deepEqual(await names(), [...ALL, ...ALL.slice(2)].sort());
 });
 
@@ -86,14 +87,14 @@ test("nothing is written for who has withdrawn the right, nor into a record that
   await person.records.hide((await person.records.mine()).find((it) => it.card.kind === "visit"));
   server.resources[2].status = "corrected";
   const { records, leftOut } = await sync();
-  assert.deepEqual([records, leftOut.map((it) => it.what)], [0, ["Encounter/e"]]);
+  assert.deepEqual([records, leftOut.map((it) => it.what)], [0, ["Observation/a in Encounter/e"]]);
   await withdraw();
   server.resources.push(result("d", "1"));
   assert.deepEqual([(await sync()).read, (await sync()).records], [0, 0]);
 });
 
 test("what a patient has hidden or erased does not come back, in its record or in another", async (t) => {
-  const { person, server, sync, contents } = await scene(t);
+  const { person, server, sync, records: opened } = await scene(t);
   await sync();
   const [records, whole] = [await person.records.mine(), structuredClone(server.resources)];
   const visit = records.find((it) => it.card.kind === "visit");
@@ -103,25 +104,26 @@ test("what a patient has hidden or erased does not come back, in its record or i
     server.resources = resources;
     await sync("--accept-deletions");
   }
-  const shown = (await contents()).filter((it) => !it.includes('"Encounter"'));
+  const shown = (await opened()).filter((record) => !record.hidden);
   assert.deepEqual(
-    shown.flatMap((it) => (JSON.parse(it).entry ?? []).map(({ resource }) => resource.id)),
+    shown.flatMap(({ text }) => (JSON.parse(text).entry ?? []).map(({ resource }) => resource.id)).sort(),
     ["b", "c"],
   );
 });
 
-test("readers are told, without the type, when an erased record keeps a new allergy out", async (t) => {
+test("readers are told, without the type, when an erased record keeps an allergy with a new id out", async (t) => {
   for (const place of [{}, { encounter: { reference: "Encounter/e" } }]) {
     const { person, server, fromFiles, records, contents, missing } = await scene(t);
-    const allergy = (id) => ({ resourceType: "AllergyIntolerance", id, patient: { reference: "Patient/1" }, ...place });
+    const about = { code: { text: "Latex" }, patient: { reference: "Patient/1" }, ...place };
+    const allergy = (id) => ({ resourceType: "AllergyIntolerance", id, ...about });
     const sync = (...ids) => fromFiles({ "all.ndjson": [...server.resources, ...ids.map(allergy)] });
     await sync("latex");
     await person.records.erase((await records()).find((it) => it.text.includes("latex")).id);
     await sync("latex");
     assert.deepEqual(await missing(), []);
-    await sync("latex", "peanut");
+    await sync("renumbered");
     assert.deepEqual(await missing(), ["*"]);
-    assert.doesNotMatch((await contents()).join(), /latex|peanut|allerg|erased|hidden/i);
+    assert.doesNotMatch((await contents()).join(), /latex|renumbered|allerg|erased|hidden/i);
     await sync("latex");
     assert.deepEqual(await missing(), []);
   }

@@ -9,7 +9,7 @@ import { actions, callout, deferred } from "../parts.js";
 import { go } from "../shell.js";
 import { t } from "../texts.js";
 import { Mistake } from "../trouble.js";
-import { listed, recordsOf } from "./items.js";
+import { listed, recordsOf, searchWordOf } from "./items.js";
 import { losses } from "./losses.js";
 import { Picker } from "./picker.js";
 import { hideRecords, isVisitRecord } from "./records.js";
@@ -116,7 +116,7 @@ async function mentions(items, picker) {
           names: listed(left.map((item) => item.label)),
         }),
       ),
-      actions(button(t("Select these too"), () => picker.set(left, true))),
+      actions(button(t("Select these too"), () => picker.add(left))),
     ],
     unread.length > 0 &&
       callout("plain", t("These could not be searched, and may mention it: {names}", { names: listed(unread) })),
@@ -128,6 +128,3 @@ export function matching(items, record, names) {
   const named = items.in(record).filter((item) => names?.get(record.id)?.has(item.entry?.name ?? ""));
   return named.length ? named : [items.whole(record)];
 }
-
-/** A name without its strength or its qualifier, as a letter would write it. @param {string} name */
-export const searchWordOf = (name) => name.replace(/(?<=\p{L}{5}) \d.*$| \(.*\)$/u, "");

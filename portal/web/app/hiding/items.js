@@ -105,3 +105,6 @@ function labelOf({ type, name, value, date, sources }) {
   const title = type === "Encounter" ? t("Visit: {name}", { name: apart(name) }) : apart(name);
   return [title, value && apart(value), when && writtenDay(when)].filter(Boolean).join(" · ");
 }
+
+/** A name without its strength or its qualifier, as a letter would write it. @param {string} name */
+export const searchWordOf = (name) => name.replace(/(?<=\p{L}{5}) \d.*$| \(.*\)$/u, "");

@@ -18,6 +18,7 @@ export class Picker {
   #boxes = new Map();
   #status = h("p", { role: "status" });
   #list = h("div", { class: "stack" });
+  #filter = "";
   #onChange;
   #followers;
 
@@ -53,8 +54,15 @@ export class Picker {
     this.#onChange();
   }
 
+  /** Ticks items, and opens their groups. @param {Item[]} items */
+  add(items) {
+    this.set(items, true);
+    this.#show(this.#filter);
+  }
+
   /** @param {string} typed */
   #show(typed) {
+    this.#filter = typed;
     const words = plain(typed.trim());
     const matching = this.groups
       .map((group) => ({ ...group, items: group.items.filter((item) => plain(item.label).includes(words)) }))

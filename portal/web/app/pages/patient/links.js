@@ -6,7 +6,7 @@ import { box, button, choice, countField, field, form } from "../../forms.js";
 import { healthOf, healthWith } from "../../health/load.js";
 import { allEntries } from "../../health/topics.js";
 import { excerptOf } from "../../hiding/excerpt.js";
-import { Items, listed, recordItem, recordsOf } from "../../hiding/items.js";
+import { Items, listed, recordItem, recordsOf, searchWordOf } from "../../hiding/items.js";
 import { revived } from "../../hiding/losses.js";
 import { Picker } from "../../hiding/picker.js";
 import { isSynchronised } from "../../hiding/records.js";
@@ -16,6 +16,7 @@ import { readPrivate, updatePrivate } from "../../private-store.js";
 import { qrImage } from "../../qr.js";
 import { qr, SHARED_BYTES_MAX, shareByLink } from "../../sdk/links.js";
 import { utf8 } from "../../sdk.js";
+import { passagesOf, plain } from "../../search.js";
 import { go } from "../../shell.js";
 import { apart, moment, t } from "../../texts.js";
 import { Mistake } from "../../trouble.js";
@@ -62,7 +63,7 @@ export async function page(me, chosen) {
     : empty("link", t("No links yet"), t("Create a link below. You can revoke it here at any time."));
   const creating =
     documents.length || allEntries(items.health.chart).length
-      ? making(items, documents, items.health.byId.get(chosen ?? ""))
+      ? making(items, documents, hiddenNames(health), items.health.byId.get(chosen ?? ""))
       : empty(
           "file",
           t("Nothing to share yet"),
@@ -116,10 +117,10 @@ function linkRow({ me, byId }, { id, records, status, until, openings }, carried
   );
 }
 
-/** @param {Items} items @param {Item[]} documents @param {Listed} [record] whose page has led here */
-function making(items, documents, record) {
+/** @param {Items} items @param {Item[]} documents @param {string[]} hidden @param {Listed} [record] whose page has led here */
+function making(items, documents, hidden, record) {
   const consequences = h("div", { class: "stack" });
-  const onChange = () => filled(consequences, deferred(preview(items, picker.chosen)));
+  const onChange = () => filled(consequences, deferred(preview(items, picker.chosen, hidden)));
   const document = documents.find((item) => item.records[0] === record);
   const chosen = document ? [document] : record && items.in(record);
   const groups = [...items.topics(), { title: t("Whole documents"), items: documents, isOpen: true }];
@@ -135,7 +136,7 @@ function making(items, documents, record) {
     faint(t("Choose entries or whole topics. Hidden entries are not listed, and are never shared.")),
     picker.element,
     consequences,
-    nameOf(items.health) && box(t("Show my name to the reader"), "named", true),
+    nameOf(items.health) && box(t("Show my name and date of birth to the reader"), "named", true),
     field(
       t("Heading for the reader (optional)"),
       "label",
@@ -154,17 +155,22 @@ function making(items, documents, record) {
   return form(fields, t("Create link"), (typed) => share(items.health, picker.chosen, typed));
 }
 
-/** What the reader would get besides the chosen names, and the entries as they would see them. @param {Items} items @param {Item[]} chosen */
-async function preview(items, chosen) {
+/** What the reader would get besides the chosen names, and the entries as they would see them. @param {Items} items @param {Item[]} chosen @param {string[]} hidden names */
+async function preview(items, chosen, hidden) {
   const documents = recordsOf(chosen.filter((item) => !item.entry));
   const inside = listed(documents.flatMap((record) => items.in(record)).map((item) => item.label));
   const whole = inside && callout("warn", t("A document is shared as a whole, with: {names}", { names: inside }));
   const excerpt = excerptFor(items.health, chosen, undefined);
-  if (!excerpt) return whole;
+  const contents = [excerpt?.content, ...documents.map((record) => items.health.contents.get(record.id)?.content)];
+  const passages = contents.flatMap((content) => passagesOf(content) ?? []);
+  const names = listed(hidden.filter((name) => passages.some((text) => text.includes(plain(searchWordOf(name))))));
+  const leak = names && callout("warn", t("What you selected mentions these hidden entries: {names}", { names }));
+  if (!excerpt) return [whole, leak];
   const { chartIn, shownOf } = await import("../../content.js");
   const reading = () => deferred(shownOf(excerpt.content, t("Shared entries")).then(({ shown }) => shown));
   return [
     whole,
+    leak,
     revived(items.health.chart, await chartIn(excerpt.content, "")),
     onDemand(t("What the reader will see"), reading),
   ];
@@ -176,6 +182,13 @@ function excerptFor({ chart, byId }, chosen, name) {
   if (!entries.length) return undefined;
   const { bundle, records } = excerptOf(chart, allEntries(chart), entries, { name });
   return { content: utf8(JSON.stringify(bundle)), records: [...records].flatMap((id) => byId.get(id) ?? []) };
+}
+
+/** The names that only hidden entries have. @param {Health} health */
+function hiddenNames({ chart, byId }) {
+  const facts = allEntries(chart).filter((entry) => entry.type !== "Encounter");
+  const visible = facts.filter((entry) => entry.sources.some(({ record }) => !byId.get(record)?.hidden));
+  return [...new Set(facts.map(({ name }) => name)).difference(new Set(visible.map(({ name }) => name)))];
 }
 
 /** @param {Health} health */
