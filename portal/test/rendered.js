@@ -54,7 +54,7 @@ function textOf(node, isUnfolded) {
   if (!(node instanceof FakeNode)) return typeof node === "string" ? node : "";
   if (node.attributes.class === "on-paper") return "";
   if (isUnfolded) node.listeners.toggle?.();
-  const isFolded = node.tag === "details" && !isUnfolded;
+  const isFolded = node.tag === "details" && !isUnfolded && !("open" in node.attributes);
   return textOf(isFolded ? node.children[0] : node.children, isUnfolded);
 }
 

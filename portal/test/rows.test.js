@@ -271,3 +271,12 @@ test("a doctor's red box folds old critical results, and never a recent one", as
   const text = await pageText("results", [...old, critical("Potassium", 1, 3)], { role: "practitioner" });
   assert.match(text, /^Potassium: 9 mmol\/L[^:]* Older critical results: 3 Critical results/);
 });
+
+test("entries to compare give their doses as their rows do", async () => {
+  const orders = [1, 2].map((count) =>
+    order({ text: `${count} tablet daily`, ...dose(count, "TAB"), ...every(1, 1, "d") }),
+  );
+  const text = await pageText("medications", orders, { role: "practitioner" });
+  assert.match(text, /^Entries to compare: 1 .*active, \d tablet daily at Hospital/);
+  assert.doesNotMatch(text, /recorded as/);
+});

@@ -42,7 +42,7 @@ export function alerts(health, types = /./) {
     clinical.length + old.length > 0 &&
       callout("danger", clinical.length > 0 && points(clinical), old.length > 0 && folding(oldTitle, old)),
     mismatches.length > 0 && callout("warn", folding(mismatchTitle, mismatches)),
-    comparisons.length > 0 && sideBySide(comparisons),
+    comparisons.length > 0 && sideBySide(chart, comparisons),
   ];
 }
 
@@ -50,15 +50,27 @@ export function alerts(health, types = /./) {
 const readingNotices = (health) =>
   readingWarnings(health).map(({ title, steps }) => callout("danger", h("strong", {}, title), points(steps)));
 
-/** @param {import("../sdk/care.js").Comparison[]} comparisons */
-function sideBySide(comparisons) {
-  const pairs = comparisons.map(({ rows: sides }) =>
-    h(
+/** A text that quotes entries gives their doses as their rows do. @param {string} text @param {Entry[]} entries */
+function withShortDoses(text, entries) {
+  let shortened = text;
+  for (const { dose = [], shortDose = [], differingDoses = [] } of entries) {
+    if (dose.length !== shortDose.length || differingDoses.some(Boolean)) continue;
+    for (const [at, whole] of dose.entries()) shortened = shortened.replace(whole, () => shortDose[at]);
+  }
+  return shortened;
+}
+
+/** @param {Health["chart"]} chart @param {import("../sdk/care.js").Comparison[]} comparisons */
+function sideBySide(chart, comparisons) {
+  const entriesOf = entryFinder(chart);
+  const pairs = comparisons.map(({ rows: sides, resources }) => {
+    const texts = sides.map((side) => localTimes(withoutRepeats(withShortDoses(side, entriesOf(resources)))));
+    return h(
       "li",
       {},
-      sides.map((it) => h("span", { dir: "auto" }, localTimes(withoutRepeats(it)))),
-    ),
-  );
+      texts.map((text) => h("span", { dir: "auto" }, text)),
+    );
+  });
   const title = h("summary", {}, t("Entries to compare: {count}", { count: pairs.length }));
   return callout(
     "plain",
@@ -70,7 +82,7 @@ function sideBySide(comparisons) {
 function alertText(chart, { kind, text, resources }) {
   const results = kind === "criticalResult" ? [...chart.results, ...chart.vitalSigns].flatMap(resultsOf) : [];
   const entry = results.find((it) => it.sources.some(({ resource }) => resources.includes(resource)));
-  if (!entry) return localTimes(withoutRepeats(text));
+  if (!entry) return localTimes(withoutRepeats(withShortDoses(text, entryFinder(chart)(resources))));
   const plain = [entry, ...(entry.components ?? [])]
     .filter((it) => it.quantity)
     .reduce((sofar, { value = "", range = "" }) => sofar.replace(range, plainRange).replace(value, plainUnits), text);

@@ -48,7 +48,8 @@ export function summary(full, base) {
   const optional = (/** @type {IconName} */ icon, /** @type {string} */ title, /** @type {Entry[]} */ entries) =>
     entries.length > 0 && panel({ icon, title }, wholeList(view, entries));
   const medicines = medicineLists(view);
-  const { forbidden, past, supplied } = medicationsOf(chart);
+  const { current, forbidden, past, supplied } = medicationsOf(chart);
+  const listed = new Set(current.map((entry) => entry.name));
   const inactive = chart.allergies.filter((it) => it.phase === "past");
   const first = [
     optional("alert", t("Warnings"), [...currentOf(chart.flags), ...forbidden]),
@@ -67,7 +68,7 @@ export function summary(full, base) {
       medicines.old,
       mention(
         t("Ended, but not closed in the source"),
-        past.filter((it) => it.statusCode === "active"),
+        past.filter((entry) => entry.statusCode === "active" && !listed.has(entry.name)),
       ),
       mention(t("Dispensed or given"), supplied),
     ),
