@@ -24,7 +24,7 @@ await check(async (stage) => {
   };
   const [few, many] = [await listed(RECORDS / 10), await listed(RECORDS)];
   await many.patient.shot("many");
-  await many.patient.fill({ search: "result 4321." });
+  await many.patient.fill({ "chart-search": "result 4321." });
   await many.patient.click("Result 4321.");
   await many.patient.sees("as expected");
   if (many.seconds > GROWTH_MAX * few.seconds) stage.wrong.push("the wait grows faster than the list");

@@ -11,7 +11,9 @@ import { emergency } from "./emergency.js";
 import { endings } from "./endings.js";
 import { caring } from "./family.js";
 import { health } from "./health.js";
+import { hidingAndLinks } from "./hiding.js";
 import { hospital } from "./hospital.js";
+import { largeText } from "./large-text.js";
 import { messages } from "./messages.js";
 import { monitoring } from "./monitoring.js";
 import { notifications } from "./notifications.js";
@@ -19,6 +21,8 @@ import { link, passports } from "./passports.js";
 import { approve } from "./queue.js";
 import { recovery } from "./recovery.js";
 import { renaming } from "./renaming.js";
+import { requests } from "./requests.js";
+import { search } from "./search.js";
 import { numberOf, signIn, signUp } from "./sign-up.js";
 import { studies } from "./studies.js";
 import { visits } from "./visits.js";
@@ -42,6 +46,10 @@ const STANDALONE = [
   hospital,
   recovery,
   caring,
+  requests,
+  hidingAndLinks,
+  search,
+  largeText,
 ];
 
 const PARTS = 4;

@@ -80,7 +80,7 @@ async function unseenEntries(health, seen) {
       ? asAppointment(entry)
       : {
           topic,
-          icon: TOPICS[topic].icon,
+          icon: isHistory ? "inbox" : TOPICS[topic].icon,
           title: nameOf(entry),
           menu: "health",
           group: isHistory ? HISTORY : GROUPS[topic],
@@ -129,10 +129,11 @@ function stateOf(entry) {
 
 /** A medicine that was stopped must not read like a new one. @param {Entry} entry */
 function nameOf(entry) {
-  const { status, statusCode, phase, isProhibition } = entry;
+  const { status, statusCode, isProhibition } = entry;
   const name = shownName(entry);
   const isRoutine =
-    ["active", "current", "final", "finished"].includes(statusCode) || (statusCode === "completed" && phase !== "past");
+    ["active", "current", "final", "finished"].includes(statusCode) ||
+    (statusCode === "completed" && topicOf(entry) !== "medications");
   return status && (isProhibition || !isRoutine) ? `${apart(name)} (${status})` : apart(name);
 }
 

@@ -47,6 +47,7 @@ pub(super) const CHECKS: &[Check] = &[
     cases!("faults-projects", "fabric", "faults/projects", 8),
     cases!("faults-manual", "manual", "faults/manual", 2),
     cases!("faults-operations", "operations", "faults/operations", 9),
+    cases!("faults-feed", "portal", "faults/feed", 4),
     cases!("faults-pages", "portal", "faults/pages", 6),
     cases!("faults-portal", "portal", "faults/portal", 8),
     cases!("faults-benefits", "claims", "faults/benefits", 11),

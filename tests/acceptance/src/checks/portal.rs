@@ -44,6 +44,13 @@ pub(super) const CHECKS: &[Check] = &[
         work: |it| Box::pin(script(it, "demo")),
     },
     Check {
+        name: "portal-feed",
+        group: "portal",
+        goal: "Each kind of record and request comes into a patient's feed, and leaves it. With each call made to fail in turn, \
+               no page says that there is nothing",
+        work: |it| Box::pin(script(it, "feed")),
+    },
+    Check {
         name: "portal-distance",
         group: "portal",
         goal: "With 100 ms between hosts, a visiting doctor sees a chart of 100 records in at most half the time of 6a5fa75",

@@ -83,7 +83,7 @@ function resultRow(entry) {
 /** Names only: a dose belongs beside the warnings of its own page. @param {Health} health */
 function medicines({ chart }) {
   const current = medicationsOf(chart).current.filter(
-    (entry) => entry.statusCode === "active" && !entry.isDenial && !entry.isProposal,
+    (entry) => entry.statusCode === "active" && !entry.isDenial && !entry.isProposal && !entry.hasRunOut,
   );
   const names = [...new Set(current.map(shownName))];
   const rest = names.length - MEDICINES_SHOWN;
@@ -92,7 +92,7 @@ function medicines({ chart }) {
     panel(
       {
         icon: TOPICS.medications.icon,
-        title: t("Listed as active"),
+        title: t("Active medications"),
         more: link("#/health/medications", t("All medications")),
       },
       rows(names.slice(0, MEDICINES_SHOWN), (name) => row(h("bdi", {}, name), []), ""),

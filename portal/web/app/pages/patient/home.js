@@ -4,6 +4,7 @@ import { whoLooked } from "../../access-log.js";
 import { h } from "../../dom.js";
 import { healthOf } from "../../health/load.js";
 import { criticalNotice } from "../../health/notices.js";
+import { TOPICS } from "../../health/topics.js";
 import { deferred, link, panel, tiles } from "../../parts.js";
 import { patientPages } from "../../routes.js";
 import { searchBox } from "../../search/box.js";
@@ -17,6 +18,7 @@ const ALWAYS_OFFERED = ["records", "card", "family"];
 /** @param {import("../../session.js").Session} me */
 export async function page(me) {
   const health = await healthOf(me, me.id);
+  const topics = Object.entries(TOPICS).map(([topic, { title }]) => link(`#/health/${topic}`, title));
   const name = me.name || health.chart.patient.name;
   return {
     title: name ? t("Hello, {name}", { name }) : t("Home"),
@@ -24,6 +26,7 @@ export async function page(me) {
       criticalNotice(health),
       deferred(feed(health)),
       searchBox(health),
+      h("nav", { class: "topics", "aria-label": t("Topics") }, topics),
       deferred(import("./glance.js").then(({ glance }) => glance(health))),
       panel(
         { icon: "eye", title: t("Who looked"), more: link("#/activity", t("Show all")) },
