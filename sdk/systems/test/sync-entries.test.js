@@ -128,6 +128,7 @@ test("an earlier release's record is not divided if a rule keeps a reader out of
     grantee: { subject: doctor.id },
     verbs: ["read"],
     purposes: ["TREAT"],
+    until: Math.floor(Date.now() / 1000) + 86_400,
     scope: { records: [(await titled("Encounter")).id] },
   });
   assert.equal(await seen(), "gout hepatitis");
