@@ -94,7 +94,7 @@ async function medications({ patient, first, add }) {
   await patient.sees("Reaction: Anaphylaxis");
   await patient.misses("This page may be incomplete.");
   await patient.click("Messages");
-  await patient.click("Refill request");
+  await patient.click("Refill request: Apixaban 5 mg");
   await patient.sees("Refill request: Apixaban 5 mg");
 }
 

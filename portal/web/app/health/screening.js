@@ -29,7 +29,7 @@ export async function withholding(me, readable) {
   const due = [...[...patients].filter((it) => !known.has(it)), ...[...known.keys()].filter((it) => patients.has(it))];
   const ask = async (/** @type {string} */ patient) => {
     const { withheld } = await screeningOf(me, patient).catch((error) =>
-      known.has(patient) ? { withheld: known.get(patient) } : Promise.reject(error),
+      known.get(patient) ? { withheld: true } : Promise.reject(error),
     );
     known.delete(patient);
     known.set(patient, withheld);
