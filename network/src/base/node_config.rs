@@ -152,11 +152,11 @@ pub struct VaultConfig {
     /// Maximum wrapped keys for all versions of a record. Default: `50000`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub wraps_per_record: Option<u32>,
-    /// Maximum key shares released for break-glass access to one reader per day (UTC). Default: `3000`.
+    /// Maximum key shares released for break-glass access to one reader per day (UTC). Default: `15000`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub emergency_shares_per_reader: Option<u32>,
     /// Maximum key shares released for break-glass access to the users of one organisation per day (UTC). Default:
-    /// `30000`.
+    /// `150000`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub emergency_shares_per_organisation: Option<u32>,
 }

@@ -170,8 +170,8 @@ impl Default for Limits {
         Self {
             wraps_per_version: 10_000,
             wraps_per_record: 50_000,
-            shares_per_reader: 3_000,
-            shares_per_organisation: 30_000,
+            shares_per_reader: 15_000,
+            shares_per_organisation: 150_000,
             unnamed_bytes_per_person: CONTENT_BYTES_MAX,
             unnamed_contents_per_person: 4_096,
             unnamed_bytes_per_organisation: 2 * CONTENT_BYTES_MAX,

@@ -32,7 +32,7 @@ import { recheckLater, titlesRevision } from "./titles.js";
  */
 
 const CHART_BYTES_MAX = 256 << 20;
-/** A third of the key shares that a vault releases to one clinician per day, by default. */
+/** One chart must not use up the key shares that a vault releases to a clinician per day. */
 const EMERGENCY_RECORDS_MAX = 1000;
 /** A file with such a name is not downloaded until somebody opens it. */
 const MEDIA_FILE = /\.(pdf|jpe?g|png|webp|heic|tiff?|dcm|mp4|mov)$/i;

@@ -5,16 +5,23 @@ mod cohort;
 mod insurer;
 mod questions;
 
+use std::time::Duration;
+
 use carecord::error::Outcome;
 use carecord_sdk::health::Person;
 
+use super::released::{BASELINE_VARIABLE, LATEST, any_build_of};
 use crate::ledgers::data;
+use crate::program::Program;
 use crate::registered::{enrol, register};
+use crate::suite::sources;
 use crate::trial::{DEMO, Trial};
 use crate::{Check, Context, Finding, script};
 
 const SYNTHEA_PATIENTS: usize = 31;
 const MANY_PATIENTS: usize = 1_000;
+const UPGRADE_TESTS: usize = 4;
+const UPGRADE_TIMEOUT: Duration = Duration::from_secs(900);
 
 pub(super) const CHECKS: &[Check] = &[
     Check {
@@ -30,6 +37,12 @@ pub(super) const CHECKS: &[Check] = &[
         goal: "31 Synthea patients are synchronised from the FHIR server sekmet through 20 kills, each of their own resources once and \
                byte for byte. A change arrives within 10 s. 1,000 patients take at most 15 times as long as 100",
         work: |it| Box::pin(with_patients(it, "sync", it.scaled(MANY_PATIENTS, 10))),
+    },
+    Check {
+        name: "sync-upgrade",
+        group: "systems",
+        goal: "The records that the latest release has synchronised are divided into entries. Nobody gains or loses access to one",
+        work: |it| Box::pin(after_upgrade(it)),
     },
     Check {
         name: "fhir-clients",
@@ -54,6 +67,19 @@ pub(super) const ON_HOMES: Check = Check {
            while patients move. A home channel that does not answer is reported, and its patients catch up afterwards",
     work: |it| Box::pin(on_homes(it)),
 };
+
+/// Runs the tests that need an earlier release, and are skipped without one.
+async fn after_upgrade(context: &Context) -> Outcome<Finding> {
+    let tests = Program::new("node")
+        .args(["--test", "--test-reporter=tap", "--test-name-pattern", "an earlier release"])
+        .args(["sdk/systems/test/sync-entries.test.js"])
+        .env("CARECORD_BIN", &context.binary)
+        .env(BASELINE_VARIABLE, any_build_of(LATEST).await?)
+        .within(&sources());
+    let said = tests.succeed(UPGRADE_TIMEOUT).await?;
+    let have_all_run = said.out.contains(&format!("# pass {UPGRADE_TESTS}\n"));
+    Ok(Finding::new(format!("{UPGRADE_TESTS} upgrades from {LATEST}"), have_all_run))
+}
 
 async fn on_homes(context: &Context) -> Outcome<Finding> {
     let hospitals = ["A", "B", "C", "D", "E", "F", "G"];
