@@ -75,7 +75,6 @@ export const saveFile = (bytes, name) => download(safeFileName(name, bytes), byt
 /** @param {string} name */
 export const hasEnding = (name) => /^[^/\\]+\.[a-z]\w{1,5}$/i.test(name);
 
-
 /** Unicode text only. An older encoding is not guessed, because µ and ± must not turn into other signs. @param {Bytes} bytes */
 export function plainText(bytes) {
   if (mediaKind(bytes)) return undefined;
