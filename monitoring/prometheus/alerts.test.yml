@@ -182,6 +182,10 @@ tests:
       - {series: 'carecord_sync_waiting_patients{node="d"}', values: 2x140}
       - {series: 'carecord_sync_round_start_timestamp_seconds{node="d"}', values: 0+60x140}
       - {series: 'carecord_sync_round_start_timestamp_seconds{node="e"}', values: 0x140}
+      - {series: 'carecord_feed_silent{node="f"}', values: 1x140}
+      - {series: 'carecord_feed_silent{node="g"}', values: 0x140}
+      - {series: 'carecord_feed_messages_total{node="f", outcome="repeated"}', values: 0+1x140}
+      - {series: 'carecord_feed_messages_total{node="g", outcome="refused"}', values: 0+1x140}
     promql_expr_test:
       - expr: *firing
         eval_time: 130m
@@ -191,6 +195,8 @@ tests:
           - {value: 1, labels: '{alertname="CarecordPortalRequestsFailing", node="c"}'}
           - {value: 1, labels: '{alertname="CarecordSyncPatientsWaiting", node="d"}'}
           - {value: 1, labels: '{alertname="CarecordSyncStalled", node="e"}'}
+          - {value: 1, labels: '{alertname="CarecordFeedSilent", node="f"}'}
+          - {value: 1, labels: '{alertname="CarecordFeedMessagesUnused", node="g"}'}
 
   - name: two orderers that lead, elections, and one that has halted
     interval: 1m

@@ -343,6 +343,24 @@ groups:
           description: "Its log lists each with the reason."
           runbook_url: docs/operate/runbook.md#carecordsyncpatientswaiting
 
+      - alert: CarecordFeedSilent
+        expr: carecord_feed_silent > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "the HL7 v2 feed of {{ or $labels.node $labels.instance }} has fallen silent"
+          description: "Charts lack whatever has happened since its last message."
+          runbook_url: docs/operate/runbook.md#carecordfeedsilent
+
+      - alert: CarecordFeedMessagesUnused
+        expr: sum without (outcome) (increase(carecord_feed_messages_total{outcome=~"refused|unassigned"}[1h])) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "messages to {{ or $labels.node $labels.instance }} were refused, or name no patient"
+          description: "They reach no chart. Its log has the reasons."
+          runbook_url: docs/operate/runbook.md#carecordfeedmessagesunused
+
       - alert: CarecordVaultReplicaBehind
         expr: carecord_vault_replicas_behind > 0
         for: 15m

@@ -31,7 +31,7 @@ pub use grpc::{DeliverMetrics, GrpcMetrics};
 pub use ledger::LedgerMetrics;
 pub use orderer::OrdererMetrics;
 pub use private_data::PrivateDataMetrics;
-pub use services::{PortalMetrics, ServiceMetrics, SyncMetrics};
+pub use services::{FeedMetrics, PortalMetrics, ServiceMetrics, SyncMetrics};
 pub use vault::VaultMetrics;
 pub use verdict::{AvailabilityMetrics, BackupMetrics, LogDamageMetrics};
 

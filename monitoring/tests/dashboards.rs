@@ -3,8 +3,8 @@
 use std::{collections::BTreeSet, path::Path, process::Command};
 
 use carecord_monitoring::metrics::{
-    AvailabilityMetrics, BackupMetrics, LogDamageMetrics, PortalMetrics, ServiceMetrics,
-    SyncMetrics,
+    AvailabilityMetrics, BackupMetrics, FeedMetrics, LogDamageMetrics, PortalMetrics,
+    ServiceMetrics, SyncMetrics,
 };
 use carecord_monitoring::{CertificateMetrics, OrdererMetrics, PeerMetrics, Registry};
 use serde_json::Value;
@@ -154,6 +154,7 @@ fn registered() -> BTreeSet<String> {
     ServiceMetrics::new(&registry);
     PortalMetrics::new(&registry);
     SyncMetrics::new(&registry);
+    FeedMetrics::new(&registry);
     registry.tell_leaders(Vec::new);
     registry.tell_disk(Path::new("."));
     registry.tell_build("", "", "");

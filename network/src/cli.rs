@@ -149,8 +149,10 @@ enum Command {
     /// Run federated count queries across hospitals, with differential privacy.
     #[command(name = "query", visible_alias = "question")]
     Question(carecord_systems::Question),
-    /// Synchronise patients' records from a hospital's EHR (FHIR server or directory).
+    /// Synchronise patients' records from a hospital's EHR: a FHIR server, a directory or an HL7 v2 feed.
     Sync(Box<sync::SyncService>),
+    /// Show the charts that HL7 v2 messages or C-CDA documents would give. It needs no network, and stores nothing.
+    SyncPreview(carecord_systems::SyncPreview),
     /// Serve the records that you may read as a local FHIR R4 API.
     Fhir(carecord_systems::Fhir),
     /// Serve claims, decisions, members and payments to an insurer's own systems, as gRPC and as JSON.
@@ -322,6 +324,7 @@ fn is_tracked(command: &Command) -> bool {
     matches!(
         command,
         Explain(_)
+            | SyncPreview(_)
             | Record(_)
             | Storage(_)
             | Consent(_)
@@ -390,6 +393,7 @@ fn dispatch(command: Command, output: Output) -> Outcome<()> {
         Command::Study(command) => health(output, command.run(output)),
         Command::Question(command) => health(output, command.run(output)),
         Command::Sync(command) => in_runtime(command.run(output)),
+        Command::SyncPreview(command) => command.run(output),
         Command::Fhir(command) => {
             in_runtime(command.run(output, |session, by, channel| {
                 Box::pin(enrolment::admit(session, by, channel))

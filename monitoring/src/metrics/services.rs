@@ -38,6 +38,33 @@ pub struct SyncMetrics {
     pub round_start: IntGauge,
 }
 
+/// What a synchronisation exports about its HL7 v2 feed.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct FeedMetrics {
+    /// Messages {outcome}.
+    pub messages: IntCounterVec,
+    /// Whether the feed is silent.
+    pub silent: IntGauge,
+}
+
+impl FeedMetrics {
+    /// What can become of a message.
+    pub const OUTCOMES: [&str; 4] = ["stored", "repeated", "unassigned", "refused"];
+
+    /// Registers the metrics; once per registry.
+    pub fn new(registry: &Registry) -> Self {
+        let help = "HL7 v2 messages that were stored, were stored already, name no patient, or were refused.";
+        let messages = registry.counter_vec("carecord_feed_messages_total", help, &["outcome"]);
+        for outcome in Self::OUTCOMES {
+            messages.with_label_values(&[outcome]);
+        }
+        let help =
+            "Whether an HL7 v2 feed has received no message for longer than its --silent-after.";
+        Self { messages, silent: registry.int_gauge("carecord_feed_silent", help) }
+    }
+}
+
 impl ServiceMetrics {
     /// Registers the metrics; once per registry.
     pub fn new(registry: &Registry) -> Self {

@@ -76,7 +76,7 @@ const TOPICS: [Topic; 5] = [
         name: "systems",
         heading: "Your own systems",
         summary: "EHR synchronisation, the FHIR and insurer APIs",
-        commands: &["sync", "fhir", "insurer-api", "query"],
+        commands: &["sync", "sync-preview", "fhir", "insurer-api", "query"],
     },
     Topic {
         name: "operate",

@@ -4,9 +4,9 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use carecord_monitoring::Registry;
-use carecord_monitoring::metrics::SyncMetrics;
+use carecord_monitoring::metrics::{FeedMetrics, SyncMetrics};
 use carecord_monitoring::operations::Probe;
-use carecord_systems::{SyncObserver, SyncRound};
+use carecord_systems::{FeedFigures, SyncObserver, SyncRound};
 use clap::Args;
 use futures::FutureExt;
 use parking_lot::Mutex;
@@ -34,6 +34,7 @@ struct Monitor {
     address: Option<SocketAddr>,
     registry: Registry,
     metrics: SyncMetrics,
+    feed: FeedMetrics,
     health: Arc<Mutex<Result<(), String>>>,
     output: Output,
 }
@@ -45,6 +46,7 @@ impl SyncService {
         let monitor = Monitor {
             address: self.operations,
             metrics: SyncMetrics::new(&registry),
+            feed: FeedMetrics::new(&registry),
             registry,
             health: Arc::new(Mutex::new(Ok(()))),
             output,
@@ -54,6 +56,17 @@ impl SyncService {
 }
 
 impl Monitor {
+    fn note_feed(&self, figures: &FeedFigures) {
+        self.feed.silent.set(figures.is_silent.into());
+        let FeedFigures { stored, repeated, unassigned, refused, .. } = *figures;
+        for (outcome, total) in
+            FeedMetrics::OUTCOMES.into_iter().zip([stored, repeated, unassigned, refused])
+        {
+            let counter = self.feed.messages.with_label_values(&[outcome]);
+            counter.inc_by(total.saturating_sub(counter.get()));
+        }
+    }
+
     fn serve(&self, service: &Service) -> Outcome<()> {
         if Process::of_file(&service.pid_file())
             .is_some_and(|it| Some(it) != Process::running(std::process::id()))
@@ -95,9 +108,13 @@ impl SyncObserver for Monitor {
             metrics.last_success.set(now);
             metrics.records.inc_by(round.records as u64);
             metrics.waiting_patients.set(round.waiting_patients as i64);
+            round.feed.inspect(|figures| self.note_feed(figures));
         }
         *self.health.lock() = match round {
             Ok(round) if round.is_source_faulty => Err("part of the source is unreadable".into()),
+            Ok(round) if round.feed.is_some_and(|feed| feed.is_silent) => {
+                Err("the feed is silent".into())
+            }
             Ok(_) => Ok(()),
             // Only the code: a cause can quote a request that names a patient.
             Err(failure) => Err(format!("the last round failed with {}", failure.code())),

@@ -1,4 +1,4 @@
-//! Where a hospital's FHIR comes from: a server that is asked patient by patient, its bulk export, or a folder.
+//! Where a hospital's data comes from: a server that is asked patient by patient, its bulk export, a folder, or a feed.
 
 mod absences;
 mod addresses;
@@ -9,6 +9,7 @@ mod contents;
 mod directory;
 mod files;
 mod gap;
+pub(crate) mod hl7;
 mod http;
 mod links;
 mod login;
@@ -26,6 +27,7 @@ mod who;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use carecord_client::codes::Code;
 use carecord_client::commands::target::Caller;
@@ -34,17 +36,20 @@ use carecord_client::restored::Marker;
 use carecord_client::session::Session;
 use carecord_client::state::remove_if_present;
 use carecord_health::ids::Id;
+use carecord_hl7::Settings;
 use carecord_sdk::fhir::charts::Charted;
 use clap::{Args, ValueEnum};
 use serde::{Deserialize, Serialize};
 
+use crate::feed::{self, Inbox};
 pub(crate) use absences::Absences;
 pub(crate) use attachments::{Content, Fetcher, Unfetched};
 pub(crate) use bulk::Export;
 pub(crate) use changes::{Change, Feed, Lists};
-pub(crate) use directory::fingerprint;
+pub(crate) use directory::{bytes_of, fingerprint};
 pub(crate) use files::Files;
 pub(crate) use gap::{Cause, Extent, Gap, kind_of};
+pub(crate) use hl7::{Gathered, Sender};
 pub(crate) use links::Links;
 pub(crate) use names::is_somebody_else;
 pub(crate) use people::{DELETED, NOBODY, People, hashed_name, name_of};
@@ -54,8 +59,9 @@ pub(crate) use server::Server;
 /// Which system, and how it is reached.
 #[derive(Debug, Args)]
 pub(crate) struct Ehr {
-    /// Base URL of a FHIR R4 server, or a directory that holds each patient's complete data.
-    source: String,
+    /// Base URL of a FHIR R4 server, or a directory that holds each patient's complete data as FHIR, C-CDA or HL7 v2. For
+    /// `sync`, also mllp://IP:PORT, on which it listens for an HL7 v2 feed.
+    pub(crate) source: String,
     /// How to read a server. Default: $everything if the server supports it, otherwise search.
     #[arg(long, value_enum)]
     via: Option<Via>,
@@ -75,6 +81,8 @@ pub(crate) struct Ehr {
     portal_dir: Option<PathBuf>,
     #[command(flatten)]
     access: http::Access,
+    #[command(flatten)]
+    pub(crate) sender: Sender,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -91,7 +99,8 @@ enum Via {
 pub(crate) enum Source {
     Patients(Server),
     Export(Server, Option<String>),
-    Folder(PathBuf),
+    Folder(PathBuf, Settings),
+    Feed(Arc<Inbox>),
 }
 
 /// The people whose charts are read, each with what was there before.
@@ -142,6 +151,10 @@ impl Ehr {
 
     /// The same for each spelling of one source.
     pub(crate) fn address(&self) -> String {
+        // A feed's messages are in its journal, whatever port it listens on.
+        if self.is_feed() {
+            return feed::SCHEME.to_owned();
+        }
         let folder =
             (!self.is_server()).then(|| std::fs::canonicalize(&self.source).ok()).flatten();
         folder.map_or_else(
@@ -154,6 +167,9 @@ impl Ehr {
         if self.group.is_some() && self.via != Some(Via::Bulk) {
             return Err(Failure::new(Code::Argument, "--group needs --via bulk"));
         }
+        if self.is_feed() {
+            return Err(Failure::new(Code::Argument, "only `carecord sync` reads an MLLP feed"));
+        }
         if !self.is_server() {
             let folder = PathBuf::from(&self.source);
             let unread = |error| {
@@ -161,7 +177,7 @@ impl Ehr {
             };
             return std::fs::metadata(&folder)
                 .map_err(unread)
-                .map(|_| Source::Folder(folder.clone()));
+                .map(|_| Source::Folder(folder.clone(), self.sender.settings()));
         }
         let server =
             Server::open(http::Http::new(&self.address(), &self.access)?, self.via).await?;
@@ -187,6 +203,10 @@ impl Ehr {
         links.with_confirmed(portal, system, user)
     }
 
+    pub(crate) fn is_feed(&self) -> bool {
+        self.source.starts_with(feed::SCHEME)
+    }
+
     fn is_server(&self) -> bool {
         self.source.contains("://")
     }
@@ -205,15 +225,20 @@ impl Source {
         // An export that is resumed after another way of reading would bring older data back.
         job_file.filter(|_| !matches!(self, Self::Export(..))).map_or(Ok(()), remove_if_present)?;
         let current = match self {
-            Self::Patients(_) => return Ok(None),
+            Self::Patients(_) | Self::Feed(_) => return Ok(None),
             Self::Export(server, group) => {
                 let request =
                     bulk::Request { server, group: group.as_deref(), wanted, links, job_file };
                 Box::pin(request.run(export.take())).await?
             }
-            Self::Folder(folder) => {
+            Self::Folder(folder, settings) => {
                 directory::at_rest(folder).await?;
-                directory::read(folder, links.file.as_deref(), &spool_directory(job_file))?
+                directory::read(
+                    folder,
+                    links.file.as_deref(),
+                    &spool_directory(job_file),
+                    settings,
+                )?
             }
         };
         Ok(Some(Box::new(export.insert(current).batches(wanted, links, bulk::BATCH_BYTES)?)))

@@ -1,6 +1,7 @@
 //! A hospital's own systems, and the commands that join them to the ledger.
 //!
 //! ```text
+//!  MLLP ─▶ feed ───┐
 //! EHR or files ─▶ ehr ─┬▶ sync ─▶ records ─▶ chart ─┬▶ facade ─▶ FHIR apps
 //!                      └▶ question ─▶ ledger        └▶ care: summary, warnings
 //! ```
@@ -12,7 +13,9 @@ mod chart;
 mod downtime;
 mod ehr;
 mod facade;
+mod feed;
 mod local_key;
+mod preview;
 mod question;
 mod resource;
 mod sync;
@@ -25,6 +28,8 @@ use carecord_sdk::NO_SUCH_FUNCTION;
 
 pub use downtime::DowntimeReader;
 pub use facade::{Admit, Fhir};
+pub use feed::FeedFigures;
+pub use preview::SyncPreview;
 pub use question::Question;
 pub use sync::{Sync, SyncObserver, SyncRound};
 

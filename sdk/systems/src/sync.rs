@@ -4,6 +4,7 @@
 //! who allows it ─▶ who is due ─▶ their chart ─▶ parts ─▶ those that differ are sealed ─▶ journal
 //! ```
 
+pub(crate) mod attached;
 mod copy;
 mod entries;
 mod heartbeat;
@@ -29,8 +30,10 @@ use carecord_client::error::{Failure, Outcome};
 use carecord_client::output::Output;
 use carecord_client::wallet::Wallet;
 use clap::Args;
+use serde_json::json;
 
 use crate::ehr::{Ehr, Source};
+use crate::feed::{self, Inbox, Listening};
 use crate::local_key::LocalKey;
 use crate::resource::structure::is_id;
 use journal::Journal;
@@ -49,7 +52,7 @@ pub struct Sync {
     /// Name of the source system, shown to patients with each record. Use one permanent name for each system.
     #[arg(long, default_value = "EHR")]
     name: String,
-    /// Run one round and exit.
+    /// Run one round and exit. A feed then only applies the messages that it has stored.
     #[arg(long)]
     once: bool,
     /// Seconds between two rounds. Default: 3; 900 for a server that lists no changes; 3600 for a bulk export.
@@ -72,6 +75,8 @@ pub struct Sync {
     registration: bool,
     #[command(flatten)]
     ehr: Ehr,
+    #[command(flatten)]
+    listening: Listening,
 }
 
 impl Sync {
@@ -95,20 +100,36 @@ impl Sync {
                 "--name must have at most 64 letters, digits, dots and dashes",
             ));
         }
+        let settings = self.ehr.sender.settings();
+        let listen = self.listening.check(&self.ehr.source, &settings, self.once)?;
         let session = self.caller.open()?;
-        let (me, source) = (self.caller.person(&session).await?, self.ehr.open().await?);
+        let me = self.caller.person(&session).await?;
+        let source = if self.ehr.is_feed() { None } else { Some(self.ehr.open().await?) };
         let secret = Wallet::sync_secret(self.caller.user(&session)?)?;
         let writer = Writer::new(me, &self.name, &secret);
         let folder = self
             .journal
             .clone()
             .unwrap_or_else(|| session.dir().root().join("sync").join(&self.name));
+        feed::note_restore(&folder)?;
         let journal = Journal::open(
             &folder,
             (&self.ehr.address(), &writer.mark()),
             LocalKey::new(&secret, copy::KEY_PURPOSE),
             self.moved,
         )?;
+        let source = match source {
+            Some(source) => source,
+            None => {
+                let inbox = Inbox::open(&folder, &secret, &self.listening, settings.clone())?;
+                if let Some(address) = listen {
+                    let address = inbox.listen(address, &self.listening)?;
+                    let value = json!({"schema": "carecord.feed-listener/v1", "address": address});
+                    output.result(&value, || format!("listening for HL7 v2 messages on {address}"));
+                }
+                Source::Feed(inbox)
+            }
+        };
         let every = self.every.unwrap_or(if matches!(source, Source::Export(..)) {
             EXPORT_EVERY_S
         } else {
@@ -120,7 +141,8 @@ impl Sync {
             accepts_deletions: self.accept_deletions,
             every_s: self.every,
         };
-        let (mut rounds, mut last) = (Rounds::new(source, writer, journal, options), String::new());
+        let (mut rounds, mut last) =
+            (Rounds::new(source, writer, journal, options, settings), String::new());
         if !self.once {
             observer.started(&session, self.caller.user(&session)?, &self.name)?;
         }

@@ -38,7 +38,7 @@ const CLOSED: [(&str, &str, &[&str]); 6] = [
 ];
 
 /// What must be pure: no clock, no randomness of its own, no I/O, no tokio, no floats.
-const PURE: [&str; 13] = [
+const PURE: [&str; 14] = [
     "proto/src",
     "msp/src",
     "msp/channel/src",
@@ -48,6 +48,7 @@ const PURE: [&str; 13] = [
     "peer/ledger/src/validator",
     "peer/ledger/src/mvcc.rs",
     "chaincode/health/src",
+    "sdk/hl7/src",
     "sdk/systems/src/care.rs",
     "sdk/systems/src/care",
     "sdk/systems/src/chart.rs",

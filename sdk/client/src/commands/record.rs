@@ -2,6 +2,7 @@
 
 mod adding;
 pub(super) mod cards;
+mod ccda;
 pub(super) mod files;
 mod opened;
 mod places;
@@ -179,7 +180,7 @@ async fn open(
         None => {
             let opened =
                 person.open_record(&id, purpose).await.map_err(|error| from_sdk(&error))?;
-            output.whole(|out| out.write_all(&opened.content))?;
+            output.whole(|out| out.write_all(&ccda::as_added(opened.content)))?;
             opened.tx_id
         }
     };

@@ -37,6 +37,9 @@ impl<'a> Absences<'a> {
                 _ => absences.common.push(gap.clone()),
             }
         }
+        for (patient, gaps) in &files.gaps_by_patient {
+            absences.by_patient.entry(patient).or_default().extend(gaps.iter().cloned());
+        }
         // Only a file that is one page of a longer list is left out without a line number.
         let pages = left_out.iter().filter(|it| it.line.is_none());
         absences.common.extend(pages.map(|it| {

@@ -1,4 +1,4 @@
-//! A directory of FHIR files, such as a Bulk Data client writes.
+//! A directory of FHIR files, such as a Bulk Data client writes, or of HL7 v2 messages and C-CDA documents.
 //!
 //! A resource that is absent from it counts as deleted. So each file that may hold resources, and is not read, becomes a gap.
 //! So does any other file, unless it is known to be harmless, but such a gap prevents no deletion.
@@ -12,12 +12,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use carecord_client::error::{Failure, Outcome};
+use carecord_hl7::Settings;
 use carecord_sdk::fhir::folder::File;
 use carecord_sdk::fhir::read::{Error, FILE_BYTES_MAX};
 
 use super::contents::{Contents, Format};
 use super::trouble::Trouble;
-use super::{Cause, Export, Extent, Gap, LeftOut};
+use super::{Cause, Export, Extent, Gap, Gathered, LeftOut};
 pub(super) use listing::at_rest;
 pub(crate) use listing::fingerprint;
 use listing::{Entry, Role};
@@ -36,23 +37,37 @@ pub(super) fn read(
     path: &Path,
     patient_list: Option<&Path>,
     spool_directory: &Path,
+    settings: &Settings,
 ) -> Outcome<Export> {
     let export = Export::new("", spool_directory)?;
     let mut reading = Reading { export, logs: Vec::new(), amounts: BTreeMap::new() };
+    let mut gathered = Gathered::new(spool_directory)?;
     let is_patient_list =
         |entry: &Entry| entry.path.canonicalize().is_ok_and(|own| Some(&*own) == patient_list);
     for entry in listing::entries(path).map_err(|error| Failure::file(path, &error))? {
         match entry.role() {
             Role::Fhir(format) => reading.add(&entry, format)?,
+            Role::Hl7 => match bytes_of(&entry.path) {
+                Ok(bytes) => reading.export.findings.gaps.extend(gathered.add(
+                    &entry.name,
+                    &bytes,
+                    settings,
+                )?),
+                Err(fault) => reading.add_contents(&entry, Contents::unreadable(fault))?,
+            },
             Role::Unsupported(why) => reading.skip(&entry, Extent::Anything, why),
             Role::Document if !is_patient_list(&entry) => {
-                let why = "is not FHIR, so it is not read; move it, or begin its name with a dot to ignore it";
+                let why = "is not FHIR, HL7 v2 or C-CDA, so it is not read; move it, or begin its name with a dot to ignore it";
                 reading.skip(&entry, Extent::Unseen(None), why);
             }
             Role::Document | Role::Unrelated => reading.leave(&entry, "is not a FHIR file"),
         }
     }
     let Reading { mut export, logs, amounts } = reading;
+    gathered.fold(settings, |chart| {
+        let file = export.findings.converted(&chart)?;
+        export.add_file(&file)
+    })?;
     let files = &mut export.findings;
     for (name, log) in &logs {
         files.gaps.extend(log.gaps(name, &amounts));
@@ -126,7 +141,7 @@ impl Reading {
     }
 }
 
-fn bytes_of(path: &Path) -> std::io::Result<Vec<u8>> {
+pub(crate) fn bytes_of(path: &Path) -> std::io::Result<Vec<u8>> {
     match path.metadata()? {
         about if !about.is_file() => Err(std::io::Error::other("this is not a regular file")),
         about if about.len() > FILE_BYTES_MAX as u64 => Err(std::io::Error::other(Error::Large)),

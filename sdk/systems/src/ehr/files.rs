@@ -19,6 +19,8 @@ pub(crate) struct Files {
     pub(super) says_who_is_gone: bool,
     /// What could not be read.
     pub(crate) gaps: Vec<Gap>,
+    /// The gaps of single charts, by the ids of their Patients.
+    pub(super) gaps_by_patient: BTreeMap<String, Vec<Gap>>,
     /// What the source says is deleted, as `Type/id`. It is gone even where there is a gap.
     pub(super) deleted: BTreeSet<String>,
     /// The ids of Patients that an export left out, and that were read by id. Their new resources are unknown.

@@ -61,6 +61,8 @@ pub(crate) enum Cause {
     Departed,
     /// The records were emptied.
     Withdrawn,
+    /// A part of an HL7 v2 message or a C-CDA document did not become an entry. The chart has it as text.
+    OnlyText,
 }
 
 impl Gap {

@@ -191,7 +191,7 @@ impl Journal {
         self.head.since
     }
 
-    /// When a directory last changed, which is as current as its data can be.
+    /// When a directory last changed or a feed's last message arrived, which is as current as its data can be.
     pub(super) fn files_changed(&self) -> Option<i64> {
         self.head.files.as_ref().map(|(_, at)| *at)
     }
@@ -202,6 +202,11 @@ impl Journal {
         let same = self.head.files.take().filter(|(known, _)| *known == digest);
         self.head.files = same.or(Some((digest, now)));
         self.written_since = None;
+    }
+
+    /// When a feed's last message arrived. It is written with a later [`Self::go_on_from`].
+    pub(super) fn note_message(&mut self, time: i64) {
+        self.head.files = Some((String::new(), time));
     }
 
     pub(super) fn go_on_from(&mut self, since: i64) -> Outcome<()> {

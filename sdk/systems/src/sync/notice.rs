@@ -75,6 +75,11 @@ fn sentence(cause: Cause, kinds: &[&str], system: &str) -> String {
         Cause::Withdrawn => format!(
             "All entries from {source} were withdrawn. They were deleted there, or may have been somebody else's."
         ),
+        Cause::OnlyText => {
+            format!(
+                "Some {data} from {source} is not listed as entries. Read its documents and messages among the notes."
+            )
+        }
         Cause::Outdated => format!("Some {data} from {source} could not be updated, {so}."),
     }
 }

@@ -4,6 +4,8 @@ use carecord_client::error::{Failure, Outcome};
 use carecord_client::session::Session;
 use carecord_client::state::UserEntry;
 
+use crate::FeedFigures;
+
 /// Follows a continuous synchronisation. It is not called with `--once`.
 pub trait SyncObserver {
     /// The synchronisation `name` holds its journal and is about to begin. An error stops it.
@@ -28,4 +30,6 @@ pub struct SyncRound {
     pub waiting_patients: usize,
     /// Whether a part of the directory or export was unreadable when it was last read.
     pub is_source_faulty: bool,
+    /// None unless the source is an MLLP feed.
+    pub feed: Option<FeedFigures>,
 }

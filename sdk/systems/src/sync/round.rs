@@ -1,6 +1,7 @@
 //! One round: who is due, and each of them in turn. One who fails keeps nobody else from it.
 
 mod accounts;
+mod feed;
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -9,6 +10,7 @@ use std::time::{Duration, Instant};
 use carecord_client::clock::{is_in_future, is_recent, now_unix_s};
 use carecord_client::error::{Failure, Outcome};
 use carecord_health::ids::Id;
+use carecord_hl7::Settings;
 use futures::{StreamExt, stream};
 
 use super::heartbeat::Heartbeat;
@@ -19,7 +21,7 @@ use super::roster::{Placed, Roster};
 use super::update::Update;
 use super::writing::Writer;
 use crate::ehr::{
-    Cause, Change, Export, Extent, Feed, Gap, LeftOut, Links, Lists, People, Server, Source,
+    Cause, Change, Export, Extent, Feed, Files, Gap, LeftOut, Links, Lists, People, Server, Source,
     fingerprint,
 };
 
@@ -54,6 +56,8 @@ pub(super) struct Rounds {
     roster: Roster,
     heartbeat: Heartbeat,
     options: Options,
+    /// For C-CDA documents that are attachments.
+    settings: Settings,
     /// The changes of the last round, which the next lists again; for a folder, its files' sizes and times.
     seen: BTreeSet<String>,
     /// Which changes the server listed when it was last asked, and when that was.
@@ -74,6 +78,7 @@ impl Rounds {
         writer: Writer,
         mut journal: Journal,
         options: Options,
+        settings: Settings,
     ) -> Self {
         let is_all_due = options.is_all_due || options.accepts_deletions;
         journal.pages.values_mut().filter(|_| is_all_due).for_each(|page| page.read = None);
@@ -86,6 +91,7 @@ impl Rounds {
             roster,
             heartbeat: Heartbeat::default(),
             options,
+            settings,
             seen,
             lists,
             resting,
@@ -118,6 +124,9 @@ impl Rounds {
         let mut report = report?;
         report.absorb(Box::pin(self.withdraw_misfiled(&links, incomplete.is_none())).await?);
         self.options.is_all_due = false;
+        if let Source::Feed(inbox) = &self.source {
+            report.leave(None, inbox.take_problems());
+        }
         report.leave(None, Box::pin(self.announce(&allowing, now, begun)).await);
         self.resting.retain(|person, _| self.roster.has(person));
         for person in self.journal.pages.keys().filter(|it| !self.roster.has(it)) {
@@ -179,8 +188,10 @@ impl Rounds {
             (&self.source, self.lists.0),
             (Source::Patients(_), Lists::All | Lists::AllButDeletions)
         );
-        let changed =
-            self.journal.files_changed().filter(|_| matches!(self.source, Source::Folder(_)));
+        let changed = self
+            .journal
+            .files_changed()
+            .filter(|_| matches!(self.source, Source::Folder(..) | Source::Feed(_)));
         let age = |page: &Page| {
             let read = page.read.map(|read| if is_live { now } else { read })?;
             let current = page.known.exported.or(changed).unwrap_or(read);
@@ -198,6 +209,10 @@ impl Rounds {
             records: report.records,
             waiting_patients: self.resting.len(),
             is_source_faulty: self.is_source_faulty,
+            feed: match &self.source {
+                Source::Feed(inbox) => Some(inbox.figures(self.journal.files_changed())),
+                _ => None,
+            },
         })
     }
 
@@ -246,11 +261,14 @@ impl Rounds {
                 };
                 (changes.into_iter().map(|it| it.mark).collect(), concerned, clock)
             }
-            (Source::Folder(folder), _) if fingerprint(folder) == self.seen => {
+            (Source::Folder(folder, _), _) if fingerprint(folder) == self.seen => {
                 return Ok(now_unix_s());
             }
-            (Source::Folder(folder), _) => {
+            (Source::Folder(folder, _), _) => {
                 (fingerprint(folder), self.journal.pages.keys().cloned().collect(), now_unix_s())
+            }
+            (Source::Feed(inbox), _) => {
+                (BTreeSet::new(), feed::concerned(inbox, &mut self.journal), now_unix_s())
             }
             (Source::Export(..), _) => {
                 (BTreeSet::new(), self.journal.pages.keys().cloned().collect(), now_unix_s())
@@ -267,7 +285,7 @@ impl Rounds {
                 self.journal.keep(&person, &self.journal.pages[&person])?;
             }
         }
-        if matches!(self.source, Source::Folder(_)) {
+        if matches!(self.source, Source::Folder(..)) {
             self.journal.note_files(&seen, now);
         }
         self.seen = seen;
@@ -319,6 +337,12 @@ impl Rounds {
                 (Source::Patients(server), _) => {
                     of_server(&update, (server, links), &mut page).await
                 }
+                (Source::Feed(inbox), _) => {
+                    match feed::files(inbox, person, links, &self.journal) {
+                        Ok(files) => Box::pin(of_files(&update, (&files, links), &mut page)).await,
+                        Err(failure) => Box::pin(tell_failure(&update, failure, &mut page)).await,
+                    }
+                }
                 (_, Some(people)) => Box::pin(update.take(people, &mut page)).await,
                 _ => Ok(Report::default()),
             };
@@ -361,7 +385,7 @@ impl Rounds {
         let Options { is_once, is_all_due, accepts_deletions, .. } = self.options;
         let server = match &self.source {
             Source::Patients(server) | Source::Export(server, ..) => Some(server),
-            Source::Folder(_) => None,
+            Source::Folder(..) | Source::Feed(_) => None,
         };
         let times = (now, if is_once || is_all_due { i64::MAX } else { now - AGAIN_S });
         Update {
@@ -370,6 +394,7 @@ impl Rounds {
             person,
             former,
             server,
+            settings: &self.settings,
             times,
             accepts_deletions,
         }
@@ -383,20 +408,32 @@ async fn of_server(
 ) -> Outcome<Report> {
     let files = match Box::pin(server.patient(update.person, &page.known, links)).await {
         Ok(files) => files,
-        // An outage is not written into every chart. It ends, and the records are as current as their dates say.
-        Err(failure) if failure.is_of_network() || page.known.patients.is_empty() => {
-            return Err(failure);
-        }
-        Err(failure) => {
-            let gap = Gap::new(Extent::Anything, Cause::Failed, failure.code(), failure.cause());
-            Box::pin(update.tell_only(&gap, page)).await?;
-            return Err(failure);
-        }
+        Err(failure) => return Box::pin(tell_failure(update, failure, page)).await,
     };
+    let report = Box::pin(of_files(update, (&files, links), page)).await?;
+    Box::pin(accounts::check_duplicates(update, (server, links), page)).await?;
+    Ok(report)
+}
+
+/// Updates a patient from files that were read for them alone.
+async fn of_files(
+    update: &Update<'_>,
+    (files, links): (&Files, &Links),
+    page: &mut Page,
+) -> Outcome<Report> {
     let sorted = files.sorted();
     let mut report = Box::pin(update.take(&sorted.people(links), page)).await?;
     report.leave(Some(update.person), sorted.left_out.iter().cloned());
     report.miss(Some(update.person), &sorted.absences.common);
-    Box::pin(accounts::check_duplicates(update, (server, links), page)).await?;
     Ok(report)
+}
+
+/// Tells a patient's readers that the source could not be read, and fails.
+async fn tell_failure(update: &Update<'_>, failure: Failure, page: &mut Page) -> Outcome<Report> {
+    // An outage is not written into every chart. It ends, and the records are as current as their dates say.
+    if !failure.is_of_network() && !page.known.patients.is_empty() {
+        let gap = Gap::new(Extent::Anything, Cause::Failed, failure.code(), failure.cause());
+        Box::pin(update.tell_only(&gap, page)).await?;
+    }
+    Err(failure)
 }

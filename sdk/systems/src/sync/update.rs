@@ -8,8 +8,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use carecord_client::error::Outcome;
 use carecord_health::ids::Id;
+use carecord_hl7::Settings;
 use carecord_sdk::fhir::charts::Charted;
 
+use super::attached::{self, Derived};
 use super::copy::LastCopy;
 use super::entries::{entries, visit_of};
 use super::inlining::{Inliner, take_binaries};
@@ -40,6 +42,7 @@ pub(super) struct Update<'a> {
     pub(super) former: &'a [(&'a Id, &'a Page)],
     /// Where attachments are fetched.
     pub(super) server: Option<&'a Server>,
+    pub(super) settings: &'a Settings,
     /// The time now, and from when on a fetched attachment counts as current. Seconds since 1970.
     pub(super) times: (i64, i64),
     /// Whether a 404 always counts as a deletion.
@@ -242,8 +245,14 @@ impl Update<'_> {
             gaps: Vec::new(),
             bytes: 0,
         };
-        let texts = self.texts(resources, (&places, &is_shown), &mut inliner, report).await;
+        let mut texts = self.texts(resources, (&places, &is_shown), &mut inliner, report).await;
         gaps.append(&mut inliner.gaps);
+        let derived = attached::derive(
+            resources,
+            (&mut texts, &is_shown),
+            (&self.writer.system, self.settings),
+            gaps,
+        );
         let shown = resources.all.iter().filter(|(name, _)| is_shown(name));
         let shown = shown.map(|(name, (held, _))| (name.clone(), held.clone())).collect();
         let next = LastCopy { resources: shown, attachments: inliner.attached };
@@ -251,7 +260,7 @@ impl Update<'_> {
             self.journal.keep_copy(self.person, &next)?;
         }
         self.journal.note_visits(self.person, resources.all.values().map(|(_, value)| value))?;
-        let parts = self.parts(resources, (&places, &texts), page);
+        let parts = self.parts(resources, (&places, &texts), &derived, page);
         let (written, stuck) =
             self.writer.write((self.journal, self.person), page, parts, frozen.clone()).await?;
         report.absorb(written);
@@ -294,6 +303,7 @@ impl Update<'_> {
         &self,
         resources: &Resources,
         (places, texts): (&Places<'_>, &BTreeMap<&str, String>),
+        derived: &[Derived<'_>],
         page: &Page,
     ) -> BTreeMap<String, Part> {
         let earlier = page.parts.keys().map(String::as_str).filter(|it| *it != notice::PART);
@@ -304,6 +314,12 @@ impl Update<'_> {
                 groups.entry(part).or_default().push(Member { name, url: &held.url, text, value });
             }
         }
+        for Derived { host, name, url, text, value } in derived {
+            for part in &places[host] {
+                groups.entry(part).or_default().push(Member { name, url, text, value });
+            }
+        }
+        groups.values_mut().for_each(|members| members.sort_by_key(|member| member.name));
         let none = BTreeMap::new();
         let part = |(name, members): (&str, Vec<Member<'_>>)| {
             let deleted = page.parts.get(name).map_or(&none, |it| &it.deleted);

@@ -1,8 +1,9 @@
-//! FHIR files: the reader, charts, de-identification, consents, claims, dates and amounts. Also the CSV files of claims.
+//! FHIR files: the reader, charts, de-identification, consents, claims, dates and amounts. Also the CSV files of claims, and what becomes FHIR.
 
 mod charts;
 mod claims;
 mod consent;
+mod hl7;
 mod spreadsheets;
 
 use bytes::Bytes;
@@ -26,6 +27,8 @@ pub const TARGET: Target = Target {
         Way::new("claims", Json, claims::read, claims::seeds),
         Way::new("members", Flat, spreadsheets::members, || texts(&[spreadsheets::MEMBERS])),
         Way::new("fees", Flat, spreadsheets::fees, || texts(&[spreadsheets::FEES])),
+        Way::new("hl7-v2", Flat, |file| hl7::messages(file), || texts(&[hl7::MESSAGES])),
+        Way::new("c-cda", Flat, |file| hl7::document(file), || texts(&[hl7::DOCUMENT])),
     ],
 };
 

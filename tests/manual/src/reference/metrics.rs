@@ -2,7 +2,9 @@
 
 use std::path::Path;
 
-use carecord_monitoring::metrics::{Description, PortalMetrics, ServiceMetrics, SyncMetrics};
+use carecord_monitoring::metrics::{
+    Description, FeedMetrics, PortalMetrics, ServiceMetrics, SyncMetrics,
+};
 use carecord_monitoring::{CertificateMetrics, OrdererMetrics, PeerMetrics, Registry, logging};
 
 use super::{code_list, table};
@@ -32,6 +34,7 @@ pub(super) fn page() -> String {
     ServiceMetrics::new(&services);
     PortalMetrics::new(&services);
     SyncMetrics::new(&services);
+    FeedMetrics::new(&services);
     let mut page = format!("{INTRODUCTION}\n");
     for (title, registry) in [
         ("All nodes", &common()),

@@ -176,8 +176,9 @@ impl Consortium {
                 at,
                 "an EHR source's name and user have only letters, digits, dots and dashes",
             )?;
-            let is_server = reqwest::Url::parse(&ehr.source)
-                .is_ok_and(|it| it.scheme().starts_with("http") && it.password().is_none());
+            let is_server = reqwest::Url::parse(&ehr.source).is_ok_and(|it| {
+                matches!(it.scheme(), "http" | "https" | "mllp") && it.password().is_none()
+            });
             self.require(
                 is_server || ehr.source.starts_with('/'),
                 &self.key(at, "source"),

@@ -1,6 +1,6 @@
 //! `carecord record add`. A file in the wallet remembers the upload until it is complete, so the same command finishes it.
 
-use std::io::{Read, Seek};
+use std::io::{Cursor, Read, Seek};
 use std::path::PathBuf;
 
 use carecord_health::ids::Id;
@@ -11,7 +11,7 @@ use clap::Args;
 use serde_json::json;
 use sha2::{Digest, Sha256};
 
-use super::{cards, files, parse_id};
+use super::{cards, ccda, files, parse_id};
 use crate::codes::Code;
 use crate::commands::journal::Journal;
 use crate::commands::target::Caller;
@@ -58,6 +58,11 @@ pub(super) async fn add(step: &Add, output: Output) -> Outcome<()> {
         );
     }
     let mut content = files::content(&step.file)?;
+    match ccda::converted(&mut content).map_err(|error| Failure::file(&step.file, &error))? {
+        Some(Ok(record)) => content = Box::new(Cursor::new(record)),
+        Some(Err(fault)) => output.warning(&format!("this C-CDA document {fault}")),
+        None => {}
+    }
     let about = json!([person.contract().network().name(), patient, card, id]).to_string();
     let name = digest(&about, &mut content).map_err(|error| Failure::file(&step.file, &error))?;
     let is_fhir = is_fhir(&mut content).map_err(|error| Failure::file(&step.file, &error))?;
@@ -147,8 +152,6 @@ fn digest(about: &str, content: &mut (impl Read + Seek)) -> std::io::Result<Stri
 
 #[cfg(test)]
 mod tests {
-    use std::io::Cursor;
-
     use super::*;
 
     #[test]

@@ -110,6 +110,7 @@ impl Export {
     pub(super) fn load(&self, chosen: &BTreeMap<Slot, &Stored>) -> Outcome<Files> {
         let mut files = Files {
             gaps: self.findings.gaps.clone(),
+            gaps_by_patient: self.findings.gaps_by_patient.clone(),
             deleted: self.findings.deleted.clone(),
             not_exported: self.findings.not_exported.clone(),
             exported: self.findings.exported,

@@ -38,9 +38,11 @@ pub(super) struct Entry {
 
 pub(super) enum Role {
     Fhir(Format),
+    /// HL7 v2 messages or a C-CDA document.
+    Hl7,
     /// It may hold resources, but is not read, for this reason.
     Unsupported(&'static str),
-    /// It holds no resources, but may be about a patient, as a letter or a C-CDA document is.
+    /// It holds no resources, but may be about a patient, as a letter is.
     Document,
     /// It is known to have nothing about any patient.
     Unrelated,
@@ -61,8 +63,11 @@ impl Entry {
         match name.trim_end_matches(".gz").rsplit_once('.').map_or("", |(_, ending)| ending) {
             "json" => Role::Fhir(Format::Json),
             "ndjson" | "jsonl" => Role::Fhir(Format::Ndjson),
+            // A file that is still empty, or is damaged, must not count as a deletion.
+            "hl7" => Role::Hl7,
             ending if UNRELATED_ENDINGS.contains(&ending) => Role::Unrelated,
             ending if DOCUMENT_ENDINGS.contains(&ending) => Role::Document,
+            _ if self.head().is_some_and(|head| carecord_hl7::is_recognised(&head)) => Role::Hl7,
             _ if self.named_kind().is_none() && self.is_other_text() => {
                 let is_empty = self.path.metadata().is_ok_and(|about| about.len() == 0);
                 let stem = name.split('.').next().unwrap_or_default();
@@ -91,13 +96,16 @@ impl Entry {
             .any(|it| it.eq_ignore_ascii_case(word))
     }
 
+    fn head(&self) -> Option<Vec<u8>> {
+        let mut head = Vec::new();
+        let file = self.path.is_file().then(|| std::fs::File::open(&self.path))?.ok()?;
+        file.take(SNIFFED_BYTES).read_to_end(&mut head).ok()?;
+        Some(head)
+    }
+
     /// Whether it begins as plain text that is not FHIR.
     fn is_other_text(&self) -> bool {
-        let mut head = Vec::new();
-        let read = |file: std::fs::File| file.take(SNIFFED_BYTES).read_to_end(&mut head);
-        if !self.path.is_file() || std::fs::File::open(&self.path).and_then(read).is_err() {
-            return false;
-        }
+        let Some(head) = self.head() else { return false };
         let (text, ..) = encoding_rs::UTF_8.decode(&head);
         !text.contains(|it| it < '\u{7}') && !DATA_MARKERS.iter().any(|it| text.contains(it))
     }

@@ -13,7 +13,9 @@ fn directory_with(name: &str, text: &str) -> Files {
     std::fs::create_dir_all(file.parent().unwrap()).unwrap();
     std::fs::write(file, text).unwrap();
     let patient_list = directory.path().canonicalize().unwrap().join("patients.csv");
-    read(directory.path(), Some(&patient_list), directory.path()).unwrap().findings
+    read(directory.path(), Some(&patient_list), directory.path(), &Settings::default())
+        .unwrap()
+        .findings
 }
 
 fn outcome(severity: &str, code: &str) -> String {

@@ -1,0 +1,130 @@
+//! C-CDA documents, alone and in series.
+
+use carecord_hl7::ccda::{Document, original_in};
+use carecord_hl7::{Chart, Settings};
+
+use crate::{chart, gaps, lines, orders};
+
+pub(crate) fn document(day: &str, head: &str, section: &str, entries: &str) -> String {
+    format!(
+        r#"<ClinicalDocument><id root="2.999.1" extension="{day}"/><code code="34133-9"/><effectiveTime value="{day}"/>{head}
+        <recordTarget><patientRole><id root="2.999.2" extension="1"/></patientRole></recordTarget><component><structuredBody>
+        <component><section><code code="{section}"/><title>Title</title>{entries}</section></component>
+        </structuredBody></component></ClinicalDocument>"#
+    )
+}
+
+pub(crate) fn drug(name: &str, status: &str, more: &str) -> String {
+    format!(
+        r#"<entry><substanceAdministration><id root="2.999.3"/><statusCode code="{status}"/>{more}<consumable><manufacturedProduct>
+        <manufacturedMaterial><code displayName="{name}"/></manufacturedMaterial></manufacturedProduct></consumable></substanceAdministration></entry>"#
+    )
+}
+
+fn concern(status: &str, attributes: &str, inner: &str) -> String {
+    format!(
+        r#"<entry><act><statusCode code="{status}"/><entryRelationship typeCode="SUBJ"><observation {attributes}>{inner}</observation></entryRelationship></act></entry>"#
+    )
+}
+
+fn one(section: &str, entries: &str) -> Chart {
+    chart(&[document("20260301", "", section, entries)])
+}
+
+fn drugs(chart: &Chart) -> Vec<String> {
+    lines(chart, "MedicationStatement", &["/medicationCodeableConcept/text", "/status"])
+}
+
+const STATUSES: [&str; 3] = ["/code/text", "/clinicalStatus/coding/0/code", "/verificationStatus/coding/0/code"];
+const NEGATED: &str = r#"negationInd="true""#;
+
+#[test]
+fn a_problem_obeys_its_negation_and_both_statuses() {
+    let diabetes = r#"<value code="73211009" displayName="Diabetes"/>"#;
+    let ended = format!(r#"<effectiveTime><high value="2020"/></effectiveTime>{diabetes}"#);
+    for (entry, expected) in [
+        (concern("active", "", diabetes), "Diabetes active"),
+        (concern("active", NEGATED, diabetes), "Diabetes refuted"),
+        (concern("active", NEGATED, r#"<value code="55607006"/>"#), "No known problems active"),
+        (concern("active", "", &ended), "Diabetes resolved"),
+        (concern("completed", "", diabetes), "Diabetes"),
+        (concern("nullified", "", diabetes), "Diabetes entered-in-error"),
+    ] {
+        assert_eq!(lines(&one("11450-4", &entry), "Condition", &STATUSES), [expected]);
+    }
+    for entry in [concern("active", "", &format!("<subject/>{diabetes}")), concern("active", r#"moodCode="RSK""#, diabetes)] {
+        let chart = one("11450-4", &entry);
+        assert_eq!((lines(&chart, "Condition", &STATUSES).len(), gaps(&chart)), (0, vec!["Condition"]));
+    }
+}
+
+#[test]
+fn no_information_is_not_no_allergy_and_one_denied_substance_is_not_all() {
+    let agent = |code: &str| format!(r#"<value code="416098002"/><participant><participantRole><playingEntity><code {code}/></playingEntity></participantRole></participant>"#);
+    for (attributes, code, expected) in [
+        (NEGATED, r#"nullFlavor="NA""#, Some("No known drug allergy active")),
+        (NEGATED, r#"code="1" displayName="Codeine""#, Some("Codeine refuted")),
+        (NEGATED, r#"nullFlavor="OTH""#, None),
+        ("", r#"nullFlavor="NI" displayName="NI""#, None),
+    ] {
+        let chart = one("48765-2", &concern("active", attributes, &agent(code)));
+        assert_eq!(lines(&chart, "AllergyIntolerance", &STATUSES), Vec::from_iter(expected));
+        assert_eq!(chart.gaps.is_empty(), expected.is_some());
+    }
+}
+
+#[test]
+fn drugs_with_one_id_stay_apart_and_completed_needs_an_end() {
+    let ended = r#"<effectiveTime><high value="2025"/></effectiveTime>"#;
+    let refused = drug("D", "completed", "").replace("<substanceAdministration", &format!("<substanceAdministration {NEGATED}"));
+    let entries = [drug("A", "active", ""), drug("B", "completed", ended), drug("C", "completed", ""), refused];
+    assert_eq!(drugs(&one("10160-0", &entries.concat())), ["A active", "B completed", "C unknown", "D not-taken"]);
+}
+
+#[test]
+fn a_name_behind_an_ambiguous_reference_is_not_guessed() {
+    let named = drug("", "active", "").replace(r#"<code displayName=""/>"#, r##"<code nullFlavor="OTH"><originalText><reference value="#m"/></originalText></code>"##);
+    let clear = one("10160-0", &format!(r#"<text><content ID="m">Aspirin</content></text>{named}"#));
+    assert_eq!(drugs(&clear), ["Aspirin active"]);
+    let twice = one("10160-0", &format!(r#"<text><content ID="m">Aspirin</content><content ID="m">Warfarin</content></text>{named}"#));
+    assert_eq!((drugs(&twice).len(), gaps(&twice)), (0, vec!["MedicationStatement"]));
+}
+
+#[test]
+fn a_later_summary_takes_the_place_of_what_it_lists_and_casts_doubt_on_the_rest() {
+    let first = document("20250101", "", "10160-0", &(drug("A", "active", "") + &drug("B", "active", "")));
+    let second = document("20260101", "", "10160-0", &drug("A", "aborted", ""));
+    for order in orders(&[&first, &second, &first]) {
+        assert_eq!(drugs(&chart(&order)), ["A stopped", "B unknown"]);
+    }
+}
+
+#[test]
+fn a_replaced_document_keeps_its_text_and_gives_no_entries() {
+    let version = |number: u32| format!(r#"<setId root="2.999.5"/><versionNumber value="{number}"/>"#);
+    let link = r#"<relatedDocument typeCode="RPLC"><parentDocument><id root="2.999.1" extension="20250101"/></parentDocument></relatedDocument>"#;
+    for head in [&version(2), link] {
+        let first = document("20250101", &version(1), "10160-0", &drug("A", "active", ""));
+        for order in orders(&[first, document("20260101", head, "10160-0", &drug("B", "active", ""))]) {
+            let chart = chart(&order);
+            assert_eq!(drugs(&chart), ["B active"]);
+            assert_eq!(lines(&chart, "DocumentReference", &["/status"]), ["current", "superseded"]);
+            assert_eq!(lines(&chart, "Composition", &["/section/0/title"]), ["Title", "Title"]);
+        }
+    }
+}
+
+#[test]
+fn text_stays_text() {
+    let text = r#"<text><table onclick="x"><tr><td colspan="2">&lt;b&gt;<linkHtml href="javascript:x">a</linkHtml></td></tr></table><script>b</script><content revised="delete">c</content></text>"#;
+    let expected = r#"<div xmlns="http://www.w3.org/1999/xhtml"><table><tr><td colspan="2">&lt;b&gt;<span>a</span></td></tr></table><div>b</div><del>c</del></div>"#;
+    assert_eq!(lines(&one("1-1", text), "Composition", &["/section/0/text/div"]), [expected]);
+}
+
+#[test]
+fn a_record_gives_its_original_back() {
+    let file = format!("\u{feff}{}\r\n", document("20260301", "", "10160-0", &drug("A", "active", "")));
+    let record = Document::read(file.as_bytes(), &Settings::default()).unwrap().record(&Settings::default());
+    assert_eq!(original_in(record.as_bytes()), Some(file.into_bytes()));
+    assert_eq!(original_in(br#"{"resourceType": "Patient"}"#), None);
+}
