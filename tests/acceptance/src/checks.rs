@@ -28,6 +28,7 @@ mod expiry;
 mod fabric;
 mod fabric_ca_client;
 mod fault_cases;
+mod feeds;
 mod flips;
 mod fuzz;
 mod gateway_sdk;
@@ -129,6 +130,7 @@ const GROUPS: &[&[Check]] = &[
     access_model::CHECKS,
     chart::CHECKS,
     chart_growth::CHECKS,
+    feeds::CHECKS,
     claims::CHECKS,
     operations::CHECKS,
     fabric::CHECKS,
