@@ -15,6 +15,8 @@ import { truthOf } from "./stories/truth.js";
 const HISTORIES = Number(process.env.HISTORIES);
 const SEED = process.env.SEED || "1";
 const REPORTED_MAX = 6;
+/** The line of a report, which names its tests and claims no value. */
+const REPORT = /^(Panel|Identification): /;
 const FORMATS = [
   { name: "Messages", ending: "hl7", system: "urn:hl7:Stories", render: asMessages, hasDrugs: false },
   { name: "Documents", ending: "xml", system: "urn:oid:2.999.2", render: asDocuments, hasDrugs: true },
@@ -53,7 +55,9 @@ async function deliver({ name, ending, system }, histories, pass) {
 
 /** Nothing in these renderings is ambiguous, so no notice excuses a difference. @param {(path: string) => Promise<any>} get @param {History} history */
 async function faults(get, { id, person, events }) {
-  const verdict = judge(truthOf(events), readingOf(await get(`Patient/${person.id}/$summary`)));
+  const reading = readingOf(await get(`Patient/${person.id}/$summary`));
+  const lines = reading.lines.filter(({ text }) => !REPORT.test(text));
+  const verdict = judge(truthOf(events), { ...reading, lines });
   const differences = [...verdict.wrong, ...verdict.excused].map(
     ({ kind, item, line }) => `${kind}: ${line ?? item?.names[0]}`,
   );

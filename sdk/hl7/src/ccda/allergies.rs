@@ -39,7 +39,9 @@ pub(super) fn read(concern: Concern<'_>, reader: &Reader<'_>) -> Result<Entry, U
     }
     let mut code = reader.concept(agent.at("code"));
     let mut name = first([reader.name(agent.at("code")), reader.text(agent.at("name"))]);
-    if name.is_empty() && code.is_null() && kind.is_none() {
+    // The value can name the allergy itself, as in "allergy to penicillin".
+    let is_assertion = observation.at("code").get("code") == "ASSERTION";
+    if name.is_empty() && code.is_null() && kind.is_none() && is_assertion {
         code = reader.concept(value);
         name = reader.name(value);
     }
@@ -80,7 +82,7 @@ pub(super) fn read(concern: Concern<'_>, reader: &Reader<'_>) -> Result<Entry, U
         reader.note_wording(&mut allergy, agent.at("code"), &name);
     }
     if !observation.is_negated() {
-        add_reactions(&mut allergy, observation, reader);
+        add_reactions(&mut allergy, concern, reader);
     }
     let systems = ["allergyintolerance-clinical", "allergyintolerance-verification"];
     concern.set_status(&mut allergy, systems, is_refuted, reader);
@@ -96,8 +98,12 @@ fn no_known_allergy(category: &str) -> Value {
     }
 }
 
-fn add_reactions(allergy: &mut Value, observation: &Element, reader: &Reader<'_>) {
-    let overall = severity(observation, reader);
+fn add_reactions(
+    allergy: &mut Value,
+    Concern { act, observation }: Concern<'_>,
+    reader: &Reader<'_>,
+) {
+    let overall = first([severity(observation, reader), severity(act, reader)]);
     for (link, related) in observation
         .related("observation")
         .filter(|(link, related)| !link.is_negated() && !related.is_negated())

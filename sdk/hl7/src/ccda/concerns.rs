@@ -8,6 +8,8 @@ use crate::fhir::{add_note, term};
 
 /// LOINC's code for an observation that states the status of another.
 pub(super) const STATUS: &str = "33999-4";
+/// The codes of observations that only qualify a concern: status, severity, criticality, health status, age and priority.
+const QUALIFYING: [&str; 6] = [STATUS, "SEV", "82606-5", "11323-3", "445518008", "225773000"];
 
 #[derive(Clone, Copy)]
 pub(super) struct Concern<'a> {
@@ -22,7 +24,8 @@ pub(super) fn all(statement: &Element) -> Vec<Concern<'_>> {
         return vec![Concern { act: statement, observation: statement }];
     }
     let is_subject = |(link, observation): &(&Element, &Element)| {
-        matches!(link.get("typeCode"), "SUBJ" | "") && observation.at("code").get("code") != STATUS
+        matches!(link.get("typeCode"), "SUBJ" | "")
+            && !QUALIFYING.contains(&observation.at("code").get("code"))
     };
     let subjects = statement.related("observation").filter(is_subject);
     subjects.map(|(_, observation)| Concern { act: statement, observation }).collect()

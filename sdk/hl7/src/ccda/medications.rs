@@ -22,7 +22,11 @@ pub(super) fn read(statement: &Element, reader: &Reader<'_>) -> Result<Entry, Un
     let mut code = reader.concept(own);
     let row = reader.text(statement.at("text"));
     let mut name = first([reader.name(own), reader.text(material.at("name"))]);
-    if name.is_empty() && !code.is_null() {
+    // An entry without a code or a start can be a vendor's placeholder for an empty list.
+    let has_start = reader.start(statement.at("effectiveTime")).is_some();
+    if name.is_empty()
+        && (!code.is_null() || (has_start && !statement.is_negated() && !is_denial(&row)))
+    {
         name.clone_from(&row);
     }
     let is_general =

@@ -12,6 +12,23 @@ use crate::time::Clock;
 
 /// Most bytes of text that a document's references may yield. Many references to one long text would multiply it.
 const REFERRED_BYTES_MAX: usize = 32 << 20;
+/// Display names that only spell out a null flavour.
+const NULL_NAMES: [&str; 14] = [
+    "ni",
+    "no information",
+    "unk",
+    "unknown",
+    "na",
+    "n/a",
+    "not applicable",
+    "oth",
+    "other",
+    "not asked",
+    "not available",
+    "not specified",
+    "null",
+    "unspecified",
+];
 
 pub(super) struct Reader<'a> {
     pub(super) clock: Clock<'a>,
@@ -29,6 +46,8 @@ pub(super) struct Entry {
     pub(super) item: Option<String>,
     /// The position of the entry that it belongs to, among those of its section.
     pub(super) parent: Option<usize>,
+    /// Whether it only holds other entries, and so goes when they all do.
+    pub(super) is_panel: bool,
 }
 
 /// Why a statement is left to the text.
@@ -62,11 +81,10 @@ impl<'a> Reader<'a> {
     /// The name of a code. Its display name counts first, because vendors put other things into `originalText`, such as a dose.
     pub(super) fn name(&self, code: &Element) -> String {
         let translated = code.all("translation").map(|other| other.known("displayName").to_owned());
-        first(
-            [code.known("displayName").to_owned(), self.text(code.at("originalText"))]
-                .into_iter()
-                .chain(translated),
-        )
+        let own = [code.known("displayName").to_owned(), self.text(code.at("originalText"))];
+        let beside_null = Some(code.get("displayName"))
+            .filter(|name| !NULL_NAMES.contains(&name.to_lowercase().as_str()));
+        first(own.into_iter().chain(translated).chain(beside_null.map(str::to_owned)))
     }
 
     /// A CodeableConcept. A null flavour never becomes a code.
@@ -160,7 +178,7 @@ impl Entry {
     pub(super) fn standing(resource: Value, concept: &Value, qualifier: &str) -> Self {
         let code = fhir::text(&concept["coding"][0]["code"]);
         let item = format!("{code} {} {qualifier}", fhir::text(&concept["text"]).to_lowercase());
-        Self { resource, item: Some(item), parent: None }
+        Self { resource, item: Some(item), parent: None, is_panel: false }
     }
 }
 

@@ -8,6 +8,8 @@ use crate::fhir::{self, add_note, first, joined};
 
 /// The OID of HL7's flags.
 const FLAGS: &str = "2.16.840.1.113883.5.83";
+/// SNOMED CT's code for an observation that only names the unit of another.
+const UNITS: &str = "246514001";
 
 /// What a result takes from the panels around it.
 #[derive(Clone, Default)]
@@ -74,8 +76,10 @@ fn walk(
             context.specimen
         )
     });
-    entries.push(Entry { resource, item, parent: context.parent });
-    context.parent = Some(entries.len() - 1);
+    let is_panel = statement.name == "organizer" && statement.has("observation");
+    entries.push(Entry { resource, item, parent: context.parent, is_panel });
+    let position = entries.len() - 1;
+    context.parent = Some(position);
     if statement.name == "organizer" {
         for inner in statement
             .all("component")
@@ -91,7 +95,10 @@ fn walk(
             .children()
             .filter(|inner| matches!(inner.name.as_str(), "observation" | "organizer"))
         {
-            if link.get("typeCode") == "COMP" && !link.is_negated() {
+            if inner.at("code").get("code") == UNITS {
+                let unit = reader.name(inner.at("value"));
+                add_note(&mut entries[position].resource, &format!("Unit: {unit}"));
+            } else if link.get("typeCode") == "COMP" && !link.is_negated() {
                 walk(inner, &context, reader, (entries, unread));
             } else {
                 unread.push("a result has a related observation");
@@ -117,7 +124,10 @@ fn panel(organizer: &Element, context: &Context, reader: &Reader<'_>) -> Value {
     let acts = organizer.all("component").map(|component| component.at("act"));
     let comments = acts.filter(|act| matches!(act.at("code").get("code"), "48767-8" | "34109-9"));
     let comments = joined(comments.map(|act| reader.text(act.at("text"))), "\n");
-    let mut panel = json!({"status": context.ending.unwrap_or_else(|| status(organizer)), "code": code, "effectiveDateTime": context.time});
+    let mut times =
+        organizer.all("component").map(|component| component.at("observation/effectiveTime"));
+    let time = context.time.clone().or_else(|| times.find_map(|time| reader.start(time)));
+    let mut panel = json!({"status": context.ending.unwrap_or_else(|| status(organizer)), "code": code, "effectiveDateTime": time});
     if context.parent.is_some() {
         panel["resourceType"] = "Observation".into();
         add_note(&mut panel, &comments);
@@ -144,7 +154,7 @@ fn observation(
     }
     let row = reader.text(statement.at("text"));
     let mut code = reader.concept(statement.at("code"));
-    if code.is_null() {
+    if code.is_null() && (row.is_empty() || value.is_none()) {
         return Err("a result names no test");
     }
     code["text"] = first([&reader.name(statement.at("code")), &row]).into();

@@ -138,6 +138,14 @@ fn entries(kind: &str, statements: &[&Element], reader: &Reader<'_>) -> (Vec<Ent
                 let nested = statement.related("substanceAdministration");
                 nested.map(|(_, drug)| medications::read(drug, reader)).collect()
             }
+            // The steps of a taper, each with its own period.
+            "MedicationStatement"
+                if statement.name == "organizer" && !statement.at("subject").exists() =>
+            {
+                let steps =
+                    statement.all("component").map(|step| step.at("substanceAdministration"));
+                steps.map(|step| medications::read(step, reader)).collect()
+            }
             "MedicationStatement" => vec![medications::read(statement, reader)],
             "Condition" => concerns::all(statement)
                 .into_iter()

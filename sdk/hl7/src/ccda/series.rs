@@ -180,7 +180,9 @@ impl Writer<'_> {
         // For each entry, its position among the resources, unless a later document has taken its place.
         let mut positions = Vec::<Option<usize>>::new();
         let mut kept = Vec::from_iter(entries.iter().map(|entry| {
-            self.is_standing && self.is_latest(&entry.resource, entry.item.as_deref())
+            self.is_standing
+                && !entry.is_panel
+                && self.is_latest(&entry.resource, entry.item.as_deref())
         }));
         for (at, entry) in entries.iter().enumerate().rev() {
             if let Some(parent) = entry.parent.filter(|_| kept[at]) {

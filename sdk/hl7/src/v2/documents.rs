@@ -94,7 +94,7 @@ fn content(event: &Event<'_>, gaps: &mut BTreeSet<Gap>) -> Vec<Value> {
             "OBX" if segment.get(2) == "ED" => {
                 files.entry(segment.get(3)).or_default().push(segment)
             }
-            "OBX" if values::is_text(segment) && segment.field(6).is_empty() => {
+            "OBX" if values::is_text(segment) && values::unit(segment).is_empty() => {
                 lines.push(segment.field(5).lines())
             }
             "OBX" => {

@@ -155,6 +155,11 @@ impl<'a> Order<'a> {
         let is_withdrawn =
             !slots.is_empty() && slots.iter().all(|slot| slot.version.is_withdrawn());
         if let Some(mut report) = self.report.resource(is_withdrawn) {
+            // The report of a single test would only list that test a second time.
+            let is_single = matches!(slots[..], [only] if only.version.test == self.report.get(4));
+            if is_single && files.is_empty() && report["conclusion"] == "" {
+                return;
+            }
             report["id"] = self.id.as_str().into();
             report["result"] = members.into();
             report["presentedForm"] = files.into();

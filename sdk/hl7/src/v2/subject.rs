@@ -9,6 +9,8 @@ use crate::fhir::{self, first};
 
 /// The identifier types of a record number.
 const RECORD_NUMBER_TYPES: [&str; 2] = ["MR", "MRN"];
+/// The types of numbers that a visit or a family can share: account, visit, social security, member and subscriber.
+const OTHER_TYPES: [&str; 5] = ["AN", "VN", "SS", "MB", "SN"];
 /// Most identifiers that are read from one field.
 const IDENTIFIERS_MAX: usize = 32;
 
@@ -85,8 +87,9 @@ impl Subject {
 fn record_number(identifiers: &[(Identifier, String)]) -> Option<&Identifier> {
     let of_type =
         |types: &[&str]| identifiers.iter().find(|(_, kind)| types.contains(&kind.as_str()));
+    let may_be_one = || identifiers.iter().find(|(_, kind)| !OTHER_TYPES.contains(&kind.as_str()));
     let found =
-        of_type(&RECORD_NUMBER_TYPES).or_else(|| of_type(&["PI", "PT"])).or_else(|| of_type(&[""]));
+        of_type(&RECORD_NUMBER_TYPES).or_else(|| of_type(&["PI", "PT"])).or_else(may_be_one);
     found.or_else(|| identifiers.first()).map(|(identifier, _)| identifier)
 }
 

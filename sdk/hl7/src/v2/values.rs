@@ -60,6 +60,7 @@ pub(super) fn value(obx: &Segment, clock: Clock<'_>) -> Option<(&'static str, Va
         "DT" | "TS" | "DTM" if is_single => {
             clock.date_time(&field.get(1)).unwrap_or_else(|| field.text())
         }
+        "NM" => joined(field.repetitions().map(Field::text), "; "),
         _ => field.lines(),
     };
     // A text such as an accession number must keep its leading zeros.

@@ -28,6 +28,7 @@ impl Visits {
                 json!({
                     "resourceType": "Encounter", "id": fhir::id(&["Encounter", &event.registration, &number]),
                     "identifier": [{"value": number}], "status": "unknown", "class": class(""),
+                    "type": [{"text": "Visit"}],
                 })
             });
             if is_new || event.kind == "ADT" {
@@ -81,6 +82,13 @@ fn update(encounter: &mut Value, pv1: &Segment, event: &Event<'_>) {
     let trigger = if event.kind == "ADT" { event.trigger.as_str() } else { "" };
     if !pv1.field(2).is_empty() {
         encounter["class"] = class(&pv1.get(2));
+        encounter["type"][0]["text"] = match pv1.get(2).as_str() {
+            "I" => "Hospital stay",
+            "O" | "R" => "Outpatient visit",
+            "E" => "Emergency visit",
+            _ => "Visit",
+        }
+        .into();
     }
     if !pv1.field(3).is_empty() {
         let place = joined((1..=3).map(|part| pv1.field(3).component(part).subcomponent(1)), ", ");

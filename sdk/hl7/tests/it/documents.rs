@@ -35,7 +35,8 @@ fn drugs(chart: &Chart) -> Vec<String> {
     lines(chart, "MedicationStatement", &["/medicationCodeableConcept/text", "/status"])
 }
 
-const STATUSES: [&str; 3] = ["/code/text", "/clinicalStatus/coding/0/code", "/verificationStatus/coding/0/code"];
+const STATUSES: [&str; 3] =
+    ["/code/text", "/clinicalStatus/coding/0/code", "/verificationStatus/coding/0/code"];
 const NEGATED: &str = r#"negationInd="true""#;
 
 #[test]
@@ -52,15 +53,25 @@ fn a_problem_obeys_its_negation_and_both_statuses() {
     ] {
         assert_eq!(lines(&one("11450-4", &entry), "Condition", &STATUSES), [expected]);
     }
-    for entry in [concern("active", "", &format!("<subject/>{diabetes}")), concern("active", r#"moodCode="RSK""#, diabetes)] {
+    for entry in [
+        concern("active", "", &format!("<subject/>{diabetes}")),
+        concern("active", r#"moodCode="RSK""#, diabetes),
+    ] {
         let chart = one("11450-4", &entry);
-        assert_eq!((lines(&chart, "Condition", &STATUSES).len(), gaps(&chart)), (0, vec!["Condition"]));
+        assert_eq!(
+            (lines(&chart, "Condition", &STATUSES).len(), gaps(&chart)),
+            (0, vec!["Condition"])
+        );
     }
 }
 
 #[test]
 fn no_information_is_not_no_allergy_and_one_denied_substance_is_not_all() {
-    let agent = |code: &str| format!(r#"<value code="416098002"/><participant><participantRole><playingEntity><code {code}/></playingEntity></participantRole></participant>"#);
+    let agent = |code: &str| {
+        format!(
+            r#"<value code="416098002"/><participant><participantRole><playingEntity><code {code}/></playingEntity></participantRole></participant>"#
+        )
+    };
     for (attributes, code, expected) in [
         (NEGATED, r#"nullFlavor="NA""#, Some("No known drug allergy active")),
         (NEGATED, r#"code="1" displayName="Codeine""#, Some("Codeine refuted")),
@@ -74,25 +85,56 @@ fn no_information_is_not_no_allergy_and_one_denied_substance_is_not_all() {
 }
 
 #[test]
+fn a_severity_beside_an_allergy_is_no_allergy() {
+    let allergy =
+        r#"<code code="ASSERTION"/><value code="91936005" displayName="Allergy to penicillin"/>"#;
+    let severity = r#"<entryRelationship typeCode="SUBJ"><observation><code code="SEV"/><value code="24484000"/></observation></entryRelationship></act>"#;
+    let chart = one("48765-2", &concern("active", "", allergy).replace("</act>", severity));
+    assert_eq!(
+        lines(&chart, "AllergyIntolerance", &["/code/text", "/note/0/text"]),
+        ["Allergy to penicillin Severity: severe"]
+    );
+}
+
+#[test]
 fn drugs_with_one_id_stay_apart_and_completed_needs_an_end() {
     let ended = r#"<effectiveTime><high value="2025"/></effectiveTime>"#;
-    let refused = drug("D", "completed", "").replace("<substanceAdministration", &format!("<substanceAdministration {NEGATED}"));
-    let entries = [drug("A", "active", ""), drug("B", "completed", ended), drug("C", "completed", ""), refused];
-    assert_eq!(drugs(&one("10160-0", &entries.concat())), ["A active", "B completed", "C unknown", "D not-taken"]);
+    let refused = drug("D", "completed", "")
+        .replace("<substanceAdministration", &format!("<substanceAdministration {NEGATED}"));
+    let entries = [
+        drug("A", "active", ""),
+        drug("B", "completed", ended),
+        drug("C", "completed", ""),
+        refused,
+    ];
+    assert_eq!(
+        drugs(&one("10160-0", &entries.concat())),
+        ["A active", "B completed", "C unknown", "D not-taken"]
+    );
 }
 
 #[test]
 fn a_name_behind_an_ambiguous_reference_is_not_guessed() {
-    let named = drug("", "active", "").replace(r#"<code displayName=""/>"#, r##"<code nullFlavor="OTH"><originalText><reference value="#m"/></originalText></code>"##);
-    let clear = one("10160-0", &format!(r#"<text><content ID="m">Aspirin</content></text>{named}"#));
+    let named = drug("", "active", "").replace(
+        r#"<code displayName=""/>"#,
+        r##"<code nullFlavor="OTH"><originalText><reference value="#m"/></originalText></code>"##,
+    );
+    let clear =
+        one("10160-0", &format!(r#"<text><content ID="m">Aspirin</content></text>{named}"#));
     assert_eq!(drugs(&clear), ["Aspirin active"]);
-    let twice = one("10160-0", &format!(r#"<text><content ID="m">Aspirin</content><content ID="m">Warfarin</content></text>{named}"#));
+    let twice = one(
+        "10160-0",
+        &format!(
+            r#"<text><content ID="m">Aspirin</content><content ID="m">Warfarin</content></text>{named}"#
+        ),
+    );
     assert_eq!((drugs(&twice).len(), gaps(&twice)), (0, vec!["MedicationStatement"]));
 }
 
 #[test]
 fn a_later_summary_takes_the_place_of_what_it_lists_and_casts_doubt_on_the_rest() {
-    let first = document("20250101", "", "10160-0", &(drug("A", "active", "") + &drug("B", "active", "")));
+    let first =
+        document("20250101", "", "10160-0", &(drug("A", "active", "") + &drug("B", "active", "")));
     let second = document("20260101", "", "10160-0", &drug("A", "aborted", ""));
     for order in orders(&[&first, &second, &first]) {
         assert_eq!(drugs(&chart(&order)), ["A stopped", "B unknown"]);
@@ -101,11 +143,14 @@ fn a_later_summary_takes_the_place_of_what_it_lists_and_casts_doubt_on_the_rest(
 
 #[test]
 fn a_replaced_document_keeps_its_text_and_gives_no_entries() {
-    let version = |number: u32| format!(r#"<setId root="2.999.5"/><versionNumber value="{number}"/>"#);
+    let version =
+        |number: u32| format!(r#"<setId root="2.999.5"/><versionNumber value="{number}"/>"#);
     let link = r#"<relatedDocument typeCode="RPLC"><parentDocument><id root="2.999.1" extension="20250101"/></parentDocument></relatedDocument>"#;
     for head in [&version(2), link] {
         let first = document("20250101", &version(1), "10160-0", &drug("A", "active", ""));
-        for order in orders(&[first, document("20260101", head, "10160-0", &drug("B", "active", ""))]) {
+        for order in
+            orders(&[first, document("20260101", head, "10160-0", &drug("B", "active", ""))])
+        {
             let chart = chart(&order);
             assert_eq!(drugs(&chart), ["B active"]);
             assert_eq!(lines(&chart, "DocumentReference", &["/status"]), ["current", "superseded"]);
@@ -123,8 +168,10 @@ fn text_stays_text() {
 
 #[test]
 fn a_record_gives_its_original_back() {
-    let file = format!("\u{feff}{}\r\n", document("20260301", "", "10160-0", &drug("A", "active", "")));
-    let record = Document::read(file.as_bytes(), &Settings::default()).unwrap().record(&Settings::default());
+    let file =
+        format!("\u{feff}{}\r\n", document("20260301", "", "10160-0", &drug("A", "active", "")));
+    let record =
+        Document::read(file.as_bytes(), &Settings::default()).unwrap().record(&Settings::default());
     assert_eq!(original_in(record.as_bytes()), Some(file.into_bytes()));
     assert_eq!(original_in(br#"{"resourceType": "Patient"}"#), None);
 }

@@ -24,18 +24,30 @@ fn results(chart: &Chart) -> Vec<String> {
 }
 
 fn allergies(chart: &Chart) -> Vec<String> {
-    lines(chart, "AllergyIntolerance", &["/code/text", "/clinicalStatus/coding/0/code", "/verificationStatus/coding/0/code"])
+    lines(
+        chart,
+        "AllergyIntolerance",
+        &["/code/text", "/clinicalStatus/coding/0/code", "/verificationStatus/coding/0/code"],
+    )
 }
 
 /// The text of all notes.
 fn notes(chart: &Chart) -> String {
     let data = lines(chart, "DocumentReference", &["/content/0/attachment/data"]);
-    String::from_iter(data.iter().map(|data| String::from_utf8_lossy(&BASE64.decode(data.as_bytes()).unwrap_or_default()).into_owned()))
+    String::from_iter(data.iter().map(|data| {
+        String::from_utf8_lossy(&BASE64.decode(data.as_bytes()).unwrap_or_default()).into_owned()
+    }))
 }
 
 #[test]
 fn a_correction_counts_in_any_order_and_despite_replays_with_new_headers() {
-    let sent = [potassium(7, "7.2", "P"), potassium(8, "6.9", "F"), potassium(9, "4.1", "C"), potassium(20, "6.9", "F"), potassium(21, "7.2", "P")];
+    let sent = [
+        potassium(7, "7.2", "P"),
+        potassium(8, "6.9", "F"),
+        potassium(9, "4.1", "C"),
+        potassium(20, "6.9", "F"),
+        potassium(21, "7.2", "P"),
+    ];
     for order in orders(&sent) {
         assert_eq!(results(&chart(&order)), ["corrected 4.1"]);
     }
@@ -84,7 +96,12 @@ fn values_keep_their_comparators_units_and_words() {
         ("FT|T||a\\.br\\b \\S\\ \\XB5\\g C:\\dir^2|", "a\nb ^ µg C:\\dir^2"),
     ] {
         let chart = chart(&[message("ORU^R01", 8, &[PID, "OBR|1||A1", &format!("OBX|1|{obx}")])]);
-        let fields = ["/valueQuantity/comparator", "/valueQuantity/value", "/valueQuantity/unit", "/valueString"];
+        let fields = [
+            "/valueQuantity/comparator",
+            "/valueQuantity/value",
+            "/valueQuantity/unit",
+            "/valueString",
+        ];
         assert_eq!(lines(&chart, "Observation", &fields), [expected]);
     }
 }
@@ -99,7 +116,8 @@ fn a_time_takes_its_own_offset_the_headers_or_the_zones_and_is_never_guessed() {
         ("202610250300", "202610250130", &london, "2026-10-25"),
         ("202607010900", "202607010800", &Settings::default(), "2026-07-01"),
     ] {
-        let sent = potassium(8, "4.1", "F").replace("202603010800", header).replace("202603010600", own);
+        let sent =
+            potassium(8, "4.1", "F").replace("202603010800", header).replace("202603010600", own);
         let chart = charts(&[sent], settings).remove(0);
         assert_eq!(lines(&chart, "Observation", &["/effectiveDateTime"]), [expected]);
         assert_eq!(lines(&chart, "Patient", &["/birthDate"]), ["1960-05-04"]);
@@ -115,15 +133,23 @@ fn a_list_of_allergies_replaces_its_senders_last_one_and_no_list_changes_nothing
         message("ADT^A08", 4, &[PID, "AL1|1||^Egg"]).replace("App", "Other"),
     ];
     for order in orders(&sent) {
-        assert_eq!(allergies(&chart(&order)), ["Egg active", "Latex inactive", "Penicillin active"]);
+        assert_eq!(
+            allergies(&chart(&order)),
+            ["Egg active", "Latex inactive", "Penicillin active"]
+        );
     }
 }
 
 #[test]
 fn an_action_changes_one_allergy() {
     let added = message("ADT^A60", 1, &[PID, "IAM|1||^Egg|||A|7", "IAM|2||^Nut|||A|8"]);
-    for (iam, expected) in [("IAM|1|||||D|7", "Egg inactive"), ("IAM|1||^Egg|||U|||||||||||E", "Egg entered-in-error")] {
-        assert_eq!(allergies(&chart(&[&added, &message("ADT^A60", 2, &[PID, iam])])), [expected, "Nut active"]);
+    for (iam, expected) in
+        [("IAM|1|||||D|7", "Egg inactive"), ("IAM|1||^Egg|||U|||||||||||E", "Egg entered-in-error")]
+    {
+        assert_eq!(
+            allergies(&chart(&[&added, &message("ADT^A60", 2, &[PID, iam])])),
+            [expected, "Nut active"]
+        );
     }
 }
 
@@ -137,14 +163,22 @@ fn an_empty_field_keeps_a_value_and_two_quotation_marks_delete_it() {
 #[test]
 fn a_merge_joins_two_numbers_and_its_reverse_turns_it_round() {
     let merge = |hour: u32, survivor: u32, retired: u32| {
-        message("ADT^A40", hour, &[&format!("PID|||{survivor}^^^H^MR"), &format!("MRG|{retired}^^^H^MR")])
+        message(
+            "ADT^A40",
+            hour,
+            &[&format!("PID|||{survivor}^^^H^MR"), &format!("MRG|{retired}^^^H^MR")],
+        )
     };
     let corrected = potassium(12, "4.1", "C").replace("|1^^^H", "|2^^^H");
-    let sent = [potassium(8, "6.9", "F"), merge(9, 2, 1), merge(10, 2, 2), corrected, merge(13, 1, 2)];
+    let sent =
+        [potassium(8, "6.9", "F"), merge(9, 2, 1), merge(10, 2, 2), corrected, merge(13, 1, 2)];
     for (count, expected) in [(4, ["1 replaced-by", "2"]), (5, ["1", "2 replaced-by"])] {
         for order in orders(&sent[..count]) {
             let chart = chart(&order);
-            assert_eq!(lines(&chart, "Patient", &["/identifier/0/value", "/link/0/type"]), expected);
+            assert_eq!(
+                lines(&chart, "Patient", &["/identifier/0/value", "/link/0/type"]),
+                expected
+            );
             assert_eq!(results(&chart), ["corrected 4.1"]);
         }
     }
@@ -152,7 +186,8 @@ fn a_merge_joins_two_numbers_and_its_reverse_turns_it_round() {
 
 #[test]
 fn neither_another_authority_nor_a_shared_number_of_another_type_joins_patients() {
-    let sent = ["1^^^H^MR~9^^^S^SS", "1^^^Other^MR~9^^^S^SS", "1^^^H^AN"].map(|ids| message("ADT^A28", 1, &[&format!("PID|||{ids}")]));
+    let sent = ["1^^^H^MR~9^^^S^SS", "1^^^Other^MR~9^^^S^SS", "1^^^H^AN"]
+        .map(|ids| message("ADT^A28", 1, &[&format!("PID|||{ids}")]));
     assert_eq!(charts(&sent, &Settings::default()).len(), 3);
 }
 
@@ -179,7 +214,9 @@ fn each_patient_of_a_message_gets_only_their_own_segments() {
 #[test]
 fn a_visit_follows_its_cancellations() {
     let sent = |triggers: &[&str]| {
-        let event = |(hour, trigger)| message(&format!("ADT^{trigger}"), hour, &[PID, "PV1||I|||||||||||||||||V1"]);
+        let event = |(hour, trigger)| {
+            message(&format!("ADT^{trigger}"), hour, &[PID, "PV1||I|||||||||||||||||V1"])
+        };
         lines(&chart(&Vec::from_iter((1..).zip(triggers).map(event))), "Encounter", &["/status"])
     };
     assert_eq!(sent(&["A01", "A03", "A08"]), ["finished"]);
@@ -189,12 +226,27 @@ fn a_visit_follows_its_cancellations() {
 
 #[test]
 fn a_document_is_replaced_added_to_and_cancelled() {
-    let document = |trigger: &str, hour: u32, ids: &str| message(&format!("MDM^{trigger}"), hour, &[PID, &format!("TXA|1|{trigger}||||||||||{ids}"), "OBX|1|TX|||text"]);
-    let sent = [document("T02", 1, "1"), document("T10", 2, "2|1"), document("T06", 3, "2"), document("T02", 4, "3"), document("T11", 5, "3")];
+    let document = |trigger: &str, hour: u32, ids: &str| {
+        message(
+            &format!("MDM^{trigger}"),
+            hour,
+            &[PID, &format!("TXA|1|{trigger}||||||||||{ids}"), "OBX|1|TX|||text"],
+        )
+    };
+    let sent = [
+        document("T02", 1, "1"),
+        document("T10", 2, "2|1"),
+        document("T06", 3, "2"),
+        document("T02", 4, "3"),
+        document("T11", 5, "3"),
+    ];
     let chart = chart(&sent);
     let mut shown = lines(&chart, "DocumentReference", &["/type/text", "/status"]);
     shown.retain(|line| !line.starts_with("Original"));
-    assert_eq!(shown, ["Addendum: T06 current", "T02 superseded", "T10 current", "T11 entered-in-error"]);
+    assert_eq!(
+        shown,
+        ["Addendum: T06 current", "T02 superseded", "T10 current", "T11 entered-in-error"]
+    );
 }
 
 #[test]
@@ -206,11 +258,23 @@ fn another_type_of_message_is_kept_and_reported() {
 
 #[test]
 fn the_acknowledgement_echoes_the_control_id_in_the_mode_that_was_asked_for() {
-    for (modes, stored, refused) in [("|", "AA", "AR"), ("AL|NE", "CA", "CR"), ("NE|AL", "AA", "AR"), ("ER|NE", "", "CR"), ("NE|NE", "", "")] {
+    for (modes, stored, refused) in [
+        ("|", "AA", "AR"),
+        ("AL|NE", "CA", "CR"),
+        ("NE|AL", "AA", "AR"),
+        ("ER|NE", "", "CR"),
+        ("NE|NE", "", ""),
+    ] {
         let sent = format!("MSH|^~\\&|A|B|C|D|2026||ORU^R01|77|P|2.5|||{modes}\rPID|||1");
-        for (verdict, code, reason) in [(Verdict::Stored, stored, ""), (Verdict::Refused("a|b"), refused, "|a b")] {
-            let expected = format!("MSH|^~\\&|C|D|A|B|now||ACK^R01^ACK|77|P|2.5\rMSA|{code}|77{reason}\r");
-            assert_eq!(acknowledgement(sent.as_bytes(), verdict, "now"), (!code.is_empty()).then_some(expected));
+        for (verdict, code, reason) in
+            [(Verdict::Stored, stored, ""), (Verdict::Refused("a|b"), refused, "|a b")]
+        {
+            let expected =
+                format!("MSH|^~\\&|C|D|A|B|now||ACK^R01^ACK|77|P|2.5\rMSA|{code}|77{reason}\r");
+            assert_eq!(
+                acknowledgement(sent.as_bytes(), verdict, "now"),
+                (!code.is_empty()).then_some(expected)
+            );
         }
     }
 }

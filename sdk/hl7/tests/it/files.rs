@@ -24,7 +24,10 @@ fn saved(text: &str) -> Vec<Vec<u8>> {
 }
 
 fn fault(file: impl AsRef<[u8]>) -> String {
-    carecord_hl7::read(file.as_ref(), &Settings::default()).err().map(|fault| fault.to_string()).unwrap_or_default()
+    carecord_hl7::read(file.as_ref(), &Settings::default())
+        .err()
+        .map(|fault| fault.to_string())
+        .unwrap_or_default()
 }
 
 #[test]
@@ -40,9 +43,18 @@ fn messages_give_the_same_chart_however_they_are_saved() {
     ];
     for file in forms.iter().flat_map(|form| saved(form)) {
         let chart = chart(&[&file]);
-        let result = lines(&chart, "Observation", &["/code/text", "/valueQuantity/value", "/valueQuantity/unit"]);
+        let result = lines(
+            &chart,
+            "Observation",
+            &["/code/text", "/valueQuantity/value", "/valueQuantity/unit"],
+        );
         assert_eq!(result, ["Digoxin 1.2 µg/L"], "{}", file.escape_ascii());
-        assert_eq!(lines(&chart, "DiagnosticReport", &["/identifier/0/value"]), ["A1"], "{}", file.escape_ascii());
+        assert_eq!(
+            lines(&chart, "DiagnosticReport", &["/identifier/0/value"]),
+            ["A1"],
+            "{}",
+            file.escape_ascii()
+        );
         assert_eq!(lines(&chart, "Patient", &["/name/0/family"]), ["Müller"]);
     }
 }
@@ -53,7 +65,10 @@ fn a_document_gives_the_same_entries_however_it_is_saved() {
     let declared = format!("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<!-- a -->\n{text}\n");
     let prefixed = text.replace('<', "<v3:").replace("<v3:/", "</v3:");
     for file in [text, declared, prefixed].iter().flat_map(|form| saved(form)) {
-        assert_eq!(lines(&chart(&[file]), "MedicationStatement", &["/medicationCodeableConcept/text"]), ["Digoxin 125 µg"]);
+        assert_eq!(
+            lines(&chart(&[file]), "MedicationStatement", &["/medicationCodeableConcept/text"]),
+            ["Digoxin 125 µg"]
+        );
     }
 }
 

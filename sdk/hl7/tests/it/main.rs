@@ -22,8 +22,13 @@ fn chart(files: &[impl AsRef<[u8]>]) -> Chart {
 /// For each resource of a type, the values at some JSON pointers. The lines are sorted.
 fn lines(chart: &Chart, kind: &str, pointers: &[&str]) -> Vec<String> {
     let text = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
-    let line = |resource: &Value| Vec::from_iter(pointers.iter().filter_map(|pointer| resource.pointer(pointer)).map(text)).join(" ");
-    let mut all = Vec::from_iter(chart.resources.iter().filter(|resource| resource["resourceType"] == kind).map(line));
+    let line = |resource: &Value| {
+        Vec::from_iter(pointers.iter().filter_map(|pointer| resource.pointer(pointer)).map(text))
+            .join(" ")
+    };
+    let mut all = Vec::from_iter(
+        chart.resources.iter().filter(|resource| resource["resourceType"] == kind).map(line),
+    );
     all.sort();
     all
 }
@@ -37,7 +42,10 @@ fn orders<T: Clone>(things: &[T]) -> Vec<Vec<T>> {
     let Some((last, rest)) = things.split_last() else { return vec![Vec::new()] };
     let mut all = Vec::new();
     for order in orders(rest) {
-        all.extend((0..=order.len()).map(|at| [&order[..at], std::slice::from_ref(last), &order[at..]].concat()));
+        all.extend(
+            (0..=order.len())
+                .map(|at| [&order[..at], std::slice::from_ref(last), &order[at..]].concat()),
+        );
     }
     all
 }

@@ -67,8 +67,8 @@ class Document:
             fact.names |= self.words(coding.find("originalText"))
             if not coding.get("nullFlavor"):
                 fact.codes |= {coding.get("code", "").strip()} - {""}
-                fact.names |= {squeezed(coding.get("displayName", ""))} - {""}
-        if fact.codes and not fact.names:
+            fact.names |= {squeezed(coding.get("displayName", ""))} - {""}
+        if not fact.names and not fact.is_negated:
             fact.names = self.words(statement.find("text"))
         return fact
 
@@ -76,7 +76,7 @@ class Document:
         facts = []
         for outer in section.findall("entry/*"):
             if topic == "medications":
-                for drug in [outer] if outer.tag != "act" else outer.findall("*/substanceAdministration"):
+                for drug in [outer] if outer.tag == "substanceAdministration" else outer.findall("*/substanceAdministration"):
                     material = "consumable/*/manufacturedMaterial"
                     facts.append(self.fact(drug, drug, drug.find(f"{material}/code"), drug.find(f"{material}/name")))
             elif topic == "results":
@@ -84,6 +84,8 @@ class Document:
             else:
                 agent = "participant/*/playingEntity"
                 for one in outer.findall("entryRelationship[@typeCode='SUBJ']/observation"):
+                    if attribute(one, "code", "code") == "SEV":
+                        continue
                     code = one.find("value" if topic == "problems" else f"{agent}/code")
                     facts.append(self.fact(one, outer, code, one.find(f"{agent}/name")))
         return facts

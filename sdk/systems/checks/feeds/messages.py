@@ -17,7 +17,7 @@ def messages_in(path: str) -> list[Any]:
 
 
 def raw(segment: Any, field: int) -> str:
-    return str(segment[field]).strip() if field < len(segment) else ""
+    return str(segment[field]).strip().removeprefix('""') if field < len(segment) else ""
 
 
 def part(message: Any, segment: Any, field: int, *components: int) -> str:
@@ -54,7 +54,7 @@ def has_same_value(message: Any, obx: Any, entry: Entry) -> bool:
     if kind == "SN":
         return has_value(shown, raw(obx, 5).replace("^", ""), unit)
     if kind == "NM":
-        return has_value(shown, whole(message, obx, 5), unit)
+        return has_value(shown, raw(obx, 5).replace("~", ";"), unit)
     return shows(shown, whole(message, obx, 5)) and shows(shown, unit)
 
 

@@ -26,7 +26,7 @@ NUMBER = re.compile(r"[-+]?(?:\d+\.?\d*|\.\d+)")
 
 def squeezed(text: str) -> str:
     """Without what layout can change."""
-    return re.sub(r"[\s^\u200b\u00ad\ufeff]", "", text).lower()
+    return re.sub(r"[\s^\x80-\x9f\u200b\u00ad\ufeff]", "", text).lower()
 
 
 def texts_in(value: Any) -> list[str]:

@@ -74,12 +74,12 @@ impl<'a> Version<'a> {
         let obx = self.segments[0];
         !matches!(obx.get(2).as_str(), "NM" | "SN")
             && !obx.field(5).is_empty()
-            && obx.field(6).is_empty()
+            && values::unit(obx).is_empty()
     }
 
     pub(super) fn is_continued_by(&self, next: &Self) -> bool {
         let [own, other] = [self, next].map(|version| version.segments[0]);
-        let is_long = self.is_file() || (values::is_text(own) && own.field(6).is_empty());
+        let is_long = self.is_file() || (values::is_text(own) && values::unit(own).is_empty());
         is_long
             && [2, 6, 8].iter().all(|field| own.field(*field).raw == other.field(*field).raw)
             && (&self.test, &self.sub_id, &self.time) == (&next.test, &next.sub_id, &next.time)
