@@ -89,7 +89,8 @@ function plantedFigure(cases) {
 }
 
 await check(async () => {
-  const preview = async (/** @type {string[]} */ files) => (await each(files, previewed)).flat();
+  /** @param {string[]} files @returns {Promise<Case[]>} */
+  const preview = async (files) => (await each(files, previewed)).flat();
   const vendors = filesOf("ccda/onc", ".xml");
   const sections = filesOf("ccda/hl7-examples", ".xml").map(asDocument);
   const messages = [...filesOf("hl7v2/microsoft", ".hl7"), FEED];

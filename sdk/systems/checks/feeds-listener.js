@@ -47,6 +47,7 @@ await check(async () => {
   writeFileSync(`${WORK}/links.csv`, cases.map((one, at) => `${people[at].id},${one.identifier}\n`).join(""));
   await net.run(...SOURCE, "--once", "--patients", `${WORK}/links.csv`);
   const get = await reader(people);
+  /** @type {any[]} */
   const charts = await each(people, (/** @type {any} */ person) => get(`Patient/${person.id}/$chart`));
   const verdicts = judged(cases.map((one, at) => ({ ...one, chart: charts[at], gaps: gapsOf(charts[at]) })));
   for (const { wrong, lost } of verdicts) for (const what of [...wrong, ...lost]) expect(false, what);

@@ -15,8 +15,8 @@ import { truthOf } from "./stories/truth.js";
 const HISTORIES = Number(process.env.HISTORIES);
 const SEED = process.env.SEED || "1";
 const REPORTED_MAX = 6;
-/** The line of a report, which names its tests and claims no value. */
-const REPORT = /^(Panel|Identification): /;
+/** Lines about which the truth says nothing: a report, which only names its tests, and the organism of an isolate. */
+const REPORT = /^(Panel|Identification|Organism): /;
 const FORMATS = [
   { name: "Messages", ending: "hl7", system: "urn:hl7:Stories", render: asMessages, hasDrugs: false },
   { name: "Documents", ending: "xml", system: "urn:oid:2.999.2", render: asDocuments, hasDrugs: true },

@@ -58,13 +58,20 @@ def has_same_value(message: Any, obx: Any, entry: Entry) -> bool:
     return shows(shown, whole(message, obx, 5)) and shows(shown, unit)
 
 
+def has_same_flag(message: Any, obx: Any, entry: Entry) -> bool:
+    """A flag of a local code system stays in its own words."""
+    flag = part(message, obx, 8, 1)
+    if part(message, obx, 8, 3) not in ("", "HL70078"):
+        return shows(entry.get("flag", ""), flag)
+    return has_flag(entry, flag) if flag else "flag" not in entry
+
+
 def is_right(message: Any, position: int, entry: Entry) -> bool:
     obx = message[position]
-    flag = part(message, obx, 8, 1)
     return (
         squeezed(entry["name"]) == squeezed(part(message, obx, 3, 2, 1))
         and has_same_value(message, obx, entry)
-        and (has_flag(entry, flag) if flag else "flag" not in entry)
+        and has_same_flag(message, obx, entry)
         and all(shows(entry, comment) for comment in comments_after(message, position))
     )
 

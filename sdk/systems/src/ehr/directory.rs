@@ -41,20 +41,13 @@ pub(super) fn read(
 ) -> Outcome<Export> {
     let export = Export::new("", spool_directory)?;
     let mut reading = Reading { export, logs: Vec::new(), amounts: BTreeMap::new() };
-    let mut gathered = Gathered::new(spool_directory)?;
+    let mut originals = Vec::new();
     let is_patient_list =
         |entry: &Entry| entry.path.canonicalize().is_ok_and(|own| Some(&*own) == patient_list);
     for entry in listing::entries(path).map_err(|error| Failure::file(path, &error))? {
         match entry.role() {
             Role::Fhir(format) => reading.add(&entry, format)?,
-            Role::Hl7 => match bytes_of(&entry.path) {
-                Ok(bytes) => reading.export.findings.gaps.extend(gathered.add(
-                    &entry.name,
-                    &bytes,
-                    settings,
-                )?),
-                Err(fault) => reading.add_contents(&entry, Contents::unreadable(fault))?,
-            },
+            Role::Hl7 => originals.push(entry),
             Role::Unsupported(why) => reading.skip(&entry, Extent::Anything, why),
             Role::Document if !is_patient_list(&entry) => {
                 let why = "is not FHIR, HL7 v2 or C-CDA, so it is not read; move it, or begin its name with a dot to ignore it";
@@ -63,11 +56,8 @@ pub(super) fn read(
             Role::Document | Role::Unrelated => reading.leave(&entry, "is not a FHIR file"),
         }
     }
+    reading.add_originals(&originals, spool_directory, settings)?;
     let Reading { mut export, logs, amounts } = reading;
-    gathered.fold(settings, |chart| {
-        let file = export.findings.converted(&chart)?;
-        export.add_file(&file)
-    })?;
     let files = &mut export.findings;
     for (name, log) in &logs {
         files.gaps.extend(log.gaps(name, &amounts));
@@ -97,6 +87,40 @@ impl Reading {
             self.skip(entry, Extent::of(entry.named_kind()), why);
         }
         Ok(())
+    }
+
+    /// Each format has its own identifiers for a patient. So in a mixed directory, a chart may lack what is under another.
+    fn add_originals(
+        &mut self,
+        entries: &[Entry],
+        spool_directory: &Path,
+        settings: &Settings,
+    ) -> Outcome<()> {
+        let why = "is in another format than the other files; give each format a directory and a --name of its own";
+        if !self.amounts.is_empty() || entries.is_empty() {
+            entries.iter().for_each(|entry| self.skip(entry, Extent::Unseen(None), why));
+            return Ok(());
+        }
+        let mut gathered = Gathered::new(spool_directory)?;
+        let mut has_documents = None;
+        for entry in entries {
+            let bytes = match bytes_of(&entry.path) {
+                Ok(bytes) => bytes,
+                Err(fault) => {
+                    self.add_contents(entry, Contents::unreadable(fault))?;
+                    continue;
+                }
+            };
+            let is_document = carecord_hl7::ccda::is_recognised(&bytes);
+            if *has_documents.get_or_insert(is_document) != is_document {
+                self.skip(entry, Extent::Unseen(None), why);
+            }
+            self.export.findings.gaps.extend(gathered.add(&entry.name, &bytes, settings)?);
+        }
+        gathered.fold(settings, |chart| {
+            let file = self.export.findings.converted(&chart)?;
+            self.export.add_file(&file)
+        })
     }
 
     fn add_contents(&mut self, entry: &Entry, contents: Contents) -> Outcome<()> {

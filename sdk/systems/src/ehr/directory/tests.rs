@@ -53,8 +53,7 @@ fn a_file_that_may_hold_resources_and_is_not_read_prevents_deletions() {
 #[test]
 fn a_document_that_is_not_read_is_a_gap_and_prevents_no_deletion() {
     for (name, text) in [
-        ("transfer.xml", r#"<ClinicalDocument xmlns="urn:hl7-org:v3">"#),
-        ("feed.hl7", "MSH|^~\\&|LAB"),
+        ("feed.hl7", "MSH|^~\\&|LAB\rOBX|1|NM|K||6.9"),
         ("letter.pdf", "%PDF-1.7"),
         ("letter.txt", "Allergic to penicillin"),
         ("results.csv", "potassium,6.9"),
@@ -62,6 +61,30 @@ fn a_document_that_is_not_read_is_a_gap_and_prevents_no_deletion() {
     ] {
         let [gap] = directory_with(name, text).gaps.try_into().unwrap();
         assert!(gap.touches("AllergyIntolerance") && !gap.covers("AllergyIntolerance/1"), "{name}");
+    }
+}
+
+#[test]
+fn a_damaged_original_prevents_deletions() {
+    for (name, text) in [("transfer.xml", "<ClinicalDocument>"), ("feed.hl7", "")] {
+        let [gap] = directory_with(name, text).gaps.try_into().unwrap();
+        assert!(gap.covers("AllergyIntolerance/1"), "{name}");
+    }
+}
+
+#[test]
+fn a_directory_that_mixes_formats_is_a_gap_of_every_chart() {
+    let document = r#"<ClinicalDocument><recordTarget><patientRole><id root="2.999" extension="1"/></patientRole></recordTarget></ClinicalDocument>"#;
+    for (name, text) in [
+        ("a.json", r#"{"resourceType": "Patient", "id": "1"}"#),
+        ("a.hl7", "MSH|^~\\&|LAB\rPID|||1"),
+    ] {
+        let directory = tempfile::tempdir().unwrap();
+        std::fs::write(directory.path().join(name), text).unwrap();
+        std::fs::write(directory.path().join("b.xml"), document).unwrap();
+        let export = read(directory.path(), None, directory.path(), &Settings::default()).unwrap();
+        let [gap] = export.findings.gaps.try_into().unwrap();
+        assert_eq!((gap.extent, gap.detail.what.as_str()), (Extent::Unseen(None), "b.xml"));
     }
 }
 
