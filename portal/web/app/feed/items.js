@@ -1,4 +1,4 @@
-// The one rule of the feed (decision 120): a task stays until its source stops listing it, and news until it has been seen.
+// The one rule of the feed (decision 116): a task stays until its source stops listing it, and news until it has been seen.
 // A source that cannot be read is named, and the feed is then never empty.
 
 import { noveltyOf } from "./marks.js";
