@@ -105,6 +105,9 @@ test("only a course that ran out over a year ago is listed apart", async () => {
     );
   assert.ok(await isApart("1 capsule 6-hourly for 5 days", 900));
   assert.ok(await isApart("1 daily", 900, { dispenseRequest: { validityPeriod: { end: daysAgo(500) } } }));
+  const counted = (count) => ({ dosageInstruction: [{ text: "1 daily", ...every(1, 1, "d", { count }) }] });
+  assert.ok(await isApart("", 900, counted(365)));
+  assert.ok(!(await isApart("", 900, counted(730))));
   assert.ok(!(await isApart("1 capsule 6-hourly for 5 days", 100)));
   assert.ok(!(await isApart("1 daily for 90 days", 900, { dispenseRequest: { numberOfRepeatsAllowed: 11 } })));
   for (const text of [
@@ -279,4 +282,22 @@ test("entries to compare give their doses as their rows do", async () => {
   const text = await pageText("medications", orders, { role: "practitioner" });
   assert.match(text, /^Entries to compare: 1 .*active, \d tablet daily at Hospital/);
   assert.doesNotMatch(text, /recorded as/);
+});
+
+test("an entry that only says that nothing is known is marked as such", async () => {
+  const notAsked = {
+    resourceType: "AllergyIntolerance",
+    code: { ...coded(SNOMED, "1631000175102"), text: "Not on File" },
+  };
+  assert.match(await pageText("allergies", [notAsked]), /Not on File No information was recorded/);
+  const real = { ...notAsked, reaction: [{ manifestation: [{ text: "Hives" }] }] };
+  assert.doesNotMatch(await pageText("allergies", [real]), /No information was recorded/);
+});
+
+test("a value is not repeated in other units", async () => {
+  const url = "http://hl7.org/fhir/StructureDefinition/iso21090-PQ-translation";
+  const valueQuantity = { value: 170, unit: "cm", extension: [{ url, valueQuantity: { value: 1700, unit: "mm" } }] };
+  const text = await pageText("results", [measured("8302-2", "Height", 170, "cm", { valueQuantity })]);
+  assert.match(text, /170 cm/);
+  assert.doesNotMatch(text, /iso21090/);
 });

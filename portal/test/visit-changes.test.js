@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { buildChart, encounterOf, resourceOf } from "../../sdk/javascript/src/care/index.js";
-import { diagnosesAt, medicineChangesAt } from "../web/app/health/visit-changes.js";
+import { diagnosesAt, medicineChangesAt, undatedStops } from "../web/app/health/visit-changes.js";
 import { visitTraits } from "../web/app/health/visit-traits.js";
 
 const ID = "0".repeat(32);
@@ -92,4 +92,28 @@ test("a diagnosis belongs to a visit by a link in either direction", async () =>
   const chart = await chartWith([condition("named"), condition("linked", { encounter }), condition("other")]);
   const names = diagnosesAt(chart.encounters[0], chart).map((entry) => entry.name);
   assert.deepEqual(names.sort(), ["linked", "named"]);
+});
+
+test("an earlier order that was stopped is never left out without a word", async () => {
+  const elsewhere = { status: "stopped", encounter: { reference: "Encounter/before" } };
+  const chart = await chartWith([
+    earlier("Naproxen", "500 mg", {
+      ...elsewhere,
+      id: "a",
+      dispenseRequest: { validityPeriod: { end: "2026-03-03" } },
+    }),
+    earlier("Diltiazem", "120 mg", { ...elsewhere, id: "b" }),
+    earlier("Codeine", "30 mg", { ...elsewhere, id: "c", dispenseRequest: { validityPeriod: { end: "2025-02-01" } } }),
+    order("Tramadol", "50 mg", { ...elsewhere, authoredOn: "2026-03-20" }),
+  ]);
+  const [stay] = chart.encounters;
+  const changes = medicineChangesAt(stay, chart);
+  assert.deepEqual(
+    changes.map(({ kind, entry }) => `${entry.name} ${kind}`),
+    ["Naproxen stopped"],
+  );
+  assert.deepEqual(
+    undatedStops(stay, chart, changes).map(({ name }) => name),
+    ["Diltiazem"],
+  );
 });

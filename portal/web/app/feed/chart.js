@@ -36,6 +36,9 @@ const GROUPS = {};
 for (const [topic, { title }] of Object.entries(TOPICS))
   GROUPS[topic] = { href: `#/health/${topic}`, title: TITLES[topic] ?? (() => t("New in {topic}", { topic: title })) };
 
+/** Answers to questions, such as about smoking, are no tests. @type {Group} */
+const ANSWERS = { href: "#/health/results", title: () => t("New answers about your life and health") };
+
 /** An old entry that has only now arrived must not read as if it had just happened. @type {Group} */
 const HISTORY = { href: "#/health", title: () => t("Earlier entries were added to your chart") };
 
@@ -68,7 +71,7 @@ async function unseenEntries(health, seen) {
   const items = [];
   for (const entry of watchedEntries(health)) {
     const records = entry.sources.flatMap(({ record }) => health.byId.get(record) ?? []);
-    if (records.every(({ author }) => author === health.me.id)) continue;
+    if (entry.isPlaceholder || records.every(({ author }) => author === health.me.id)) continue;
     const topic = withdrawn.has(entry) ? "other" : topicOf(entry);
     const versions = records.map(({ commitment }) => commitment.slice(0, EARLIER_MARK_CHARS));
     if (topic === "results" && versions.every((version) => seenEarlier.has(version))) continue;
@@ -77,13 +80,13 @@ async function unseenEntries(health, seen) {
     if (novelty === "seen") continue;
     const isHistory = novelty === "new" && !isRecent(entry, health.me.now());
     const shown = appointments.has(entry)
-      ? asAppointment(entry)
+      ? asAppointment(entry, novelty === "changed")
       : {
           topic,
           icon: isHistory ? "inbox" : TOPICS[topic].icon,
           title: nameOf(entry),
           menu: "health",
-          group: isHistory ? HISTORY : GROUPS[topic],
+          group: isHistory ? HISTORY : groupOf(entry, topic),
         };
     items.push({ ...mark, entry, ...shown });
   }
@@ -101,6 +104,9 @@ function watchedEntries({ chart }) {
   const newestFirst = [...results].sort((a, b) => dateOf(b).localeCompare(dateOf(a)));
   return [...entries.filter((entry) => !results.has(entry)), ...newestFirst].slice(0, ENTRIES_MAX);
 }
+
+/** @param {Entry} entry @param {string} topic */
+const groupOf = (entry, topic) => (topic === "results" && entry.isAnswer ? ANSWERS : GROUPS[topic]);
 
 /** The last topic takes every type, so no entry is left out. @param {Entry} entry */
 const topicOf = ({ type }) => Object.keys(TOPICS).find((topic) => TOPICS[topic].types.test(type)) ?? "other";
@@ -137,14 +143,15 @@ function nameOf(entry) {
   return status && (isProhibition || !isRoutine) ? `${apart(name)} (${status})` : apart(name);
 }
 
-/** @param {Entry} entry @returns {Omit<Item, "id"> & { topic: string }} */
-function asAppointment(entry) {
+/** @param {Entry} entry @param {boolean} hasChanged @returns {Omit<Item, "id"> & { topic: string }} */
+function asAppointment(entry, hasChanged) {
   const booked = /** @type {import("../health/appointments.js").Booked} */ (entry);
   const what = { name: entry.name, moment: whenBooked(booked) };
+  const booking = hasChanged ? t("Changed: {name} is now on {moment}", what) : t("{name}: {moment}", what);
   return {
     topic: "visits",
     icon: "calendar",
-    title: entry.statusCode === "cancelled" ? t("Cancelled: {name}, {moment}", what) : t("{name}: {moment}", what),
+    title: entry.statusCode === "cancelled" ? t("Cancelled: {name}, {moment}", what) : booking,
     details: [apart(booked.booking.place), entry.statusCode !== "cancelled" && apart(booked.booking.instruction)],
     href: "#/visits",
     menu: "visits",

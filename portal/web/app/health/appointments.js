@@ -57,7 +57,7 @@ export function appointmentRow(health, entry) {
     h("div", { class: "bar" }, h("strong", {}, whenBooked(entry)), bookingTag(entry)),
     h("p", { dir: "auto" }, [entry.name, people].filter(Boolean).join(" · ")),
     place && h("p", {}, icon("place"), " ", h("bdi", {}, place)),
-    instruction && h("p", { class: "written note-text", dir: "auto" }, instruction),
+    isOn && instruction && h("p", { class: "written note-text", dir: "auto" }, instruction),
     particulars(entry, SHOWN),
     h(
       "small",

@@ -1,18 +1,20 @@
 // Shows the diagnoses and the changes of medicines of one visit.
 
 import { h } from "../dom.js";
-import { faint } from "../parts.js";
+import { faint, onDemand } from "../parts.js";
 import { entryAddress } from "../requests/entry.js";
 import { t } from "../texts.js";
 import { shownName } from "./names.js";
 import { missing } from "./notices.js";
 import { tagsOf } from "./tags.js";
-import { diagnosesAt, medicineChangesAt } from "./visit-changes.js";
+import { diagnosesAt, medicineChangesAt, undatedStops } from "./visit-changes.js";
 
 /** @import { Child } from "../dom.js" */
 /** @import { Health } from "./load.js" */
 /** @import { Entry } from "./model.js" */
 /** @import { Change, Kind } from "./visit-changes.js" */
+
+const UNDATED_UNFOLDED_MAX = 5;
 
 /** In the order in which they are shown. @type {Record<Kind, string>} */
 const HEADINGS = {
@@ -40,6 +42,10 @@ export function visitChanges(health, visit) {
       (byKind[/** @type {Kind} */ (kind)] ?? []).map((change) => medicineRow(health, change)),
     ),
   );
+  const undated = (changes.length ? undatedStops(visit, health.chart, changes) : []).map((entry) =>
+    medicineRow(health, { kind: "listed", entry, isLinked: true }),
+  );
+  const undatedTitle = t("Stopped or paused on a day that is not recorded, perhaps at this visit");
   const advice = t("This is what the entries say about this visit. For today's medicines, see Medications.");
   const content =
     shown.size > 0 &&
@@ -53,6 +59,9 @@ export function visitChanges(health, visit) {
         diagnoses.map((entry) => entryLine(health, entry)),
       ),
       medicines,
+      undated.length > UNDATED_UNFOLDED_MAX
+        ? onDemand(`${undatedTitle} (${undated.length})`, () => h("ul", { class: "rows" }, undated))
+        : group(undatedTitle, undated),
       faint(h("small", {}, changes.length ? advice : t("No entry of a medicine is linked to this visit."))),
     );
   return { content, shown };

@@ -3,6 +3,8 @@
 const SUPERSCRIPTS = "⁰¹²³⁴⁵⁶⁷⁸⁹";
 /** @type {[RegExp, string][]} */
 const UNITS = [
+  // The same amount in other units.
+  [/ \(iso21090 pq translation: [^()]*\)/g, ""],
   [/mm\[Hg\]/gi, "mmHg"],
   [/\bCel\b/g, "°C"],
   [/\[degF\]/g, "°F"],

@@ -15,7 +15,10 @@ function hoursOf(dosage) {
   const text = word(dosage?.text) || word(dosage?.patientInstruction);
   const duration = dosage?.timing?.repeat?.boundsDuration;
   if (choice(dosage, "asNeeded") || saysAsNeeded(text)) return undefined;
-  return duration ? hoursIn(duration.value, word(duration.code) || word(duration.unit)) : courseHoursIn(text);
+  if (duration) return hoursIn(duration.value, word(duration.code) || word(duration.unit));
+  const { count, countMax, frequency = 1, period, periodMax, periodUnit } = dosage?.timing?.repeat ?? {};
+  const counted = (Number(countMax ?? count) * Number(hoursIn(periodMax ?? period, word(periodUnit)))) / frequency;
+  return counted || courseHoursIn(text);
 }
 
 /** Whether its course with all refills, or else its validity, ended over a year ago, and nobody has recorded it since. @param {Entry} entry @param {Fhir} resource @param {number} now in milliseconds */

@@ -40,6 +40,7 @@ export const lacksStatus = ({ type, status, statusCode, phase, isDenial }) =>
 /** @param {Entry} entry */
 function statusTag(entry) {
   const canEnd = CAN_END.test(entry.type);
+  if (entry.isPlaceholder) return tag(t("No information was recorded"), "plain");
   if (entry.isDenial && (!entry.status || entry.statusCode === "unknown")) return false;
   if (entry.statusCode === "unknown") return tag(t("Status unknown"), "plain");
   if (!entry.status) return canEnd && entry.phase === "unknown" && tag(t("Status not recorded"), "plain");

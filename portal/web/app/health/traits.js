@@ -17,6 +17,17 @@ import { visitTraits } from "./visit-traits.js";
 /** @import { Entry, Fhir } from "../sdk/care.js" */
 /** @import { Words } from "./doses.js" */
 
+/** The IPS codes for a section without information, and SNOMED CT's "Patient not asked". */
+const NO_INFORMATION = /^(no-[a-z]+-info|1631000175102)$/;
+
+/** Whether the entry only says that its source knows nothing. @param {Entry} entry */
+const isPlaceholder = ({ type, codes = [], reactions, dose }) =>
+  type !== "Observation" &&
+  !reactions &&
+  !dose &&
+  codes.length > 0 &&
+  codes.every(({ code }) => NO_INFORMATION.test(code));
+
 /** @param {Entry} entry @param {Words} words */
 export function traitsOf(entry, words) {
   const resource = resourceOf(entry);
@@ -28,7 +39,9 @@ export function traitsOf(entry, words) {
     isHighRisk: resource.criticality === "high",
     isUrgent: ["urgent", "asap", "stat"].includes(resource.priority),
     isProposal: PROPOSALS.includes(resource.intent),
-    isDenial: entry.type !== "Observation" && isDenial(entry),
+    /** It names nothing that the patient has. */
+    isDenial: entry.type !== "Observation" && (isDenial(entry) || isPlaceholder(entry)),
+    isPlaceholder: isPlaceholder(entry),
     isToNonDrug: entry.type === "AllergyIntolerance" && isNonDrug(entry.name),
     isProhibition: isProhibition(entry),
     isAnswer: texts(resource, "category.coding.code").some((it) => /^(social-history|survey|sdoh)$/.test(it)),

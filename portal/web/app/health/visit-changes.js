@@ -57,6 +57,22 @@ export function medicineChangesAt(visit, chart) {
   return changes.filter((change) => !superseded.includes(change.entry));
 }
 
+/**
+ * Earlier medicines that were stopped or paused on a day that no entry gives, the latest first. It may have been at this visit.
+ * @param {Entry} visit @param {Chart} chart @param {Change[]} changes those that are known
+ */
+export function undatedStops(visit, chart, changes) {
+  const medicines = /** @type {Medicine[]} */ (chart.medications.filter((entry) => entry.course && !entry.isDenial));
+  const known = new Set(changes.flatMap(({ entry, before }) => [entry, before]));
+  const replaced = medicines.flatMap((entry) => entry.course.replaces);
+  return medicines
+    .filter(
+      (entry) => ["stopped", "on-hold"].includes(entry.statusCode) && !entry.course.end && !entry.course.isForWard,
+    )
+    .filter((entry) => !known.has(entry) && !isAmong(entry, replaced) && !isBefore(visit.stay?.until, startOf(entry)))
+    .sort((first, second) => startOf(second).localeCompare(startOf(first)));
+}
+
 /** @param {Medicine} entry @param {Days} days @param {Medicine[]} medicines @returns {{ kind: Kind, before?: Entry }} */
 function changeOf(entry, days, medicines) {
   const { end, isForWard } = entry.course;

@@ -36,6 +36,10 @@ function stayOf(visit) {
   };
 }
 
+/** Many systems end an order by cutting its validity short. @param {Fhir} resource */
+const stopOf = (resource) =>
+  resource.status === "stopped" ? dayOf(resource.dispenseRequest?.validityPeriod?.end) : undefined;
+
 /** @param {Entry} medicine */
 function courseOf(medicine) {
   const resource = resourceOf(medicine);
@@ -47,7 +51,7 @@ function courseOf(medicine) {
   return {
     /** The earlier of when it began and when it was prescribed. */
     start: [starts[0], dayOrPeriodOf(resource.authoredOn)].sort()[0],
-    end: ends.includes(undefined) ? undefined : ends.at(-1),
+    end: (ends.includes(undefined) ? undefined : ends.at(-1)) ?? stopOf(resource),
     /** Entries that share one are of the same drug. */
     keys: [substanceKey(medicine.name), ...codes],
     ingredients: ingredients(medicine.name),

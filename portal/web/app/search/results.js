@@ -116,6 +116,7 @@ function unsearched(gaps, partial) {
 function scope({ me, patient }) {
   const sentences = [
     patient !== me.id && t("Only the records that you may open were searched."),
+    t("Only the words that the records use are found, so also try another name or spelling."),
     t("Bills, bookings, device readings and withdrawn records are not searched."),
   ];
   return faint(h("small", {}, sentences.filter(Boolean).join(" ")));

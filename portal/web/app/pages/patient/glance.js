@@ -61,7 +61,7 @@ async function portalVisits({ me }) {
 function latestResults({ chart }) {
   const dayOf = (/** @type {Entry} */ entry) => dateOf(entry).slice(0, 10);
   const results = chart.results
-    .flatMap((series) => series.latest)
+    .flatMap((series) => series.latest.find((entry) => entry.isAbnormal) ?? series.latest[0])
     .filter((entry) => entry.value && !entry.isAnswer && dateOf(entry))
     .sort((a, b) => dayOf(b).localeCompare(dayOf(a)) || Number(b.isAbnormal) - Number(a.isAbnormal));
   return (

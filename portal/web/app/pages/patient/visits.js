@@ -72,11 +72,16 @@ export async function visitsPage(me, patient, part, ...rest) {
 /** Visits that were booked here and by hospitals, in one list. @param {Session} me @param {Visit[]} visits @param {Health} [health] absent if the chart did not load */
 function upcoming(me, visits, health) {
   const booked = health
-    ? appointmentsOf(health).map((it) => ({ at: startOf(it), row: () => appointmentRow(health, it) }))
+    ? appointmentsOf(health).map((it) => ({
+        at: startOf(it),
+        isOff: it.statusCode === "cancelled",
+        row: () => appointmentRow(health, it),
+      }))
     : [];
-  const both = [...visits.map((it) => ({ at: it.start, row: () => ownRow(me, it) })), ...booked].sort(
-    (a, b) => a.at - b.at,
-  );
+  const both = [
+    ...visits.map((it) => ({ at: it.start, isOff: it.status === "released", row: () => ownRow(me, it) })),
+    ...booked,
+  ].sort((a, b) => Number(a.isOff) - Number(b.isOff) || a.at - b.at);
   const isIncomplete = !health || gapsIn(health, /^Appointment/).length > 0;
   return [
     isIncomplete &&
