@@ -354,7 +354,6 @@ groups:
 
       - alert: CarecordFeedMessagesUnused
         expr: sum without (outcome) (increase(carecord_feed_messages_total{outcome=~"refused|unassigned"}[1h])) > 0
-        for: 5m
         labels: {severity: warning}
         annotations:
           summary: "messages to {{ or $labels.node $labels.instance }} were refused, or name no patient"
