@@ -69,3 +69,21 @@ test("a letter comes with its file", async () => {
   const { read } = await shared((chart) => chart.notes);
   assert.equal(new TextDecoder().decode(attachmentBytes(read.notes[0].attachments[0])), "Dear colleague");
 });
+
+test("a self-reported entry and a declined referral say so to the reader", async () => {
+  const own = { resourceType: "AllergyIntolerance", code: { text: "Ibuprofen" } };
+  const referral = { resourceType: "ServiceRequest", status: "active", intent: "order", code: { text: "Referral" } };
+  const record = (digit, role, content) => ({
+    id: digit.repeat(32),
+    stored: 1,
+    author: { id: digit.repeat(32), organisation: "Hospital", role },
+    content,
+  });
+  const records = [record("a", "patient", own), record("b", "practitioner", referral)];
+  const chart = await buildChart({ patient: PATIENT, records });
+  chart.other[0].statusCode = "rejected";
+  const entries = [...chart.allergies, ...chart.other];
+  const [, allergy, request] = excerptOf(chart, entries, entries, {}).bundle.entry.map(({ resource }) => resource);
+  assert.deepEqual(allergy.note, [{ text: "Self-reported" }]);
+  assert.deepEqual([request.status, request.note], ["revoked", undefined]);
+});

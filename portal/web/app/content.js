@@ -5,7 +5,7 @@ import { h } from "./dom.js";
 import { fileShown, noteText, plainText, viewer } from "./files.js";
 import { entryRow } from "./health/entry.js";
 import { chartFrom } from "./health/model.js";
-import { entriesByTopic } from "./health/topics.js";
+import { entriesByTopic, mayApply } from "./health/topics.js";
 import { fileLayout } from "./letters/read.js";
 import { letter } from "./letters/view.js";
 import { callout, facts, faint, onDemand, rows } from "./parts.js";
@@ -105,12 +105,15 @@ function clinicalContent(chart) {
         "div",
         {},
         h("h2", {}, title),
-        rows(entries, (it) => entryRow({}, it), ""),
+        rows(currentFirst(entries), (it) => entryRow({}, it), ""),
       ),
     ),
     !name && !topics.length && faint(t("This record has no medical entries.")),
   ];
 }
+
+/** @param {Chart["other"]} entries */
+const currentFirst = (entries) => entries.toSorted((one, other) => Number(mayApply(other)) - Number(mayApply(one)));
 
 /** The text is shown as it was received, because parsing it would change its decimals. @param {string} text */
 const sourceData = (text) => (text.length > SOURCE_LETTERS_MAX ? tooLong() : h("pre", {}, text));

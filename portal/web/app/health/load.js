@@ -65,7 +65,13 @@ const withReferrals = async (health) =>
     : health;
 
 /** The chart as it would be with only some of its records. @param {Health} health @param {(record: Listed) => boolean} isKept */
-export const healthWith = (health, isKept) => built({ ...health, records: health.records.filter(isKept) });
+export async function healthWith(health, isKept) {
+  const part = await built({ ...health, records: health.records.filter(isKept) });
+  // Nothing caches this chart, and the model knows its entries by identity, so they are changed in place.
+  const { other } = (await withReferrals(part)).chart;
+  for (const [index, entry] of part.chart.other.entries()) Object.assign(entry, other[index]);
+  return part;
+}
 
 /** The chart of some of a patient's records. @param {Session} me @param {string} patient @param {Listed[]} records with their titles */
 export const healthIn = async (me, patient, records) =>

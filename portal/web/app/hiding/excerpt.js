@@ -15,13 +15,34 @@ const NAMING = new Set(
   medicationReference patient performer recorder requester serviceProvider subject`.split(/\s+/),
 );
 
+/** The types that a patient can enter. */
+const WITH_NOTES = /^(AllergyIntolerance|Condition|Immunization|Medication(Request|Statement)|Observation|Procedure)$/;
+/** A referral's letter says "active" for ever. These are its statuses for the states of its request. */
+const REFERRAL_STATUSES = {
+  completed: "completed",
+  rejected: "revoked",
+  cancelled: "revoked",
+  failed: "revoked",
+  unknown: "unknown",
+};
+
+/** What the ledger knows of an entry, and its resource does not say. @param {Fhir} resource @param {Entry & { statusCode?: string }} entry @param {string} selfReported */
+function ledgerFacts(resource, entry, selfReported) {
+  if (resource !== resourceOf(entry)) return {};
+  const status = Object(REFERRAL_STATUSES)[entry.statusCode ?? ""];
+  if (entry.type === "ServiceRequest" && resource.status === "active" && status) return { status };
+  const isSelfReported = WITH_NOTES.test(entry.type) && entry.sources.every(({ role }) => role !== "practitioner");
+  return isSelfReported ? { note: [{ text: selfReported }, ...[resource.note ?? []].flat()] } : {};
+}
+
 /**
  * `records` are the ids of the records whose entries it has.
  * @param {Chart} chart as `buildChart` returned it @param {Entry[]} all its entries @param {Entry[]} chosen
- * @param {{ name?: string }} reader With a name, the Patient has it and the date of birth.
+ * @param {{ name?: string, selfReported?: string }} reader With a name, the Patient has it and the date of birth.
+ *   `selfReported` is the note on an entry that no clinician has written.
  * @returns {{ bundle: Fhir, records: Set<string> }}
  */
-export function excerptOf(chart, all, chosen, { name }) {
+export function excerptOf(chart, all, chosen, { name, selfReported = "Self-reported" }) {
   const patient = patientOf(chart);
   const byName = new Map(all.flatMap((entry) => entry.sources.map(({ resource }) => [resource, entry])));
   /** Each resource to copy, with its new id and the entry that led to it. @type {Map<Fhir, { id: string, entry: Entry }>} */
@@ -74,7 +95,10 @@ export function excerptOf(chart, all, chosen, { name }) {
   const resources = [{ resourceType: "Patient", id: patientId, ...person }];
   // The loop also visits what `copy` adds meanwhile. A contained resource is copied only if a reference needs it.
   for (const [resource, { id, entry }] of included)
-    resources.push({ ...copy({ ...resource, contained: undefined }, "", entry), id });
+    resources.push({
+      ...copy({ ...resource, ...ledgerFacts(resource, entry, selfReported), contained: undefined }, "", entry),
+      id,
+    });
   const entry = resources.map((resource) => ({ fullUrl: `urn:uuid:${resource.id}`, resource }));
   return { bundle: { resourceType: "Bundle", type: "collection", entry }, records };
 }

@@ -2,6 +2,7 @@
 
 import { ensure } from "../../../../sdk/javascript/src/care/values.js";
 import { isDocument, isMessage, recordDay, titleOf } from "../chart.js";
+import { plainUnits } from "../health/plain.js";
 import { allEntries, entriesByTopic } from "../health/topics.js";
 import { apart, day, t, writtenDay } from "../texts.js";
 
@@ -100,10 +101,11 @@ export class Items {
 export const recordsOf = (items) => [...new Set(items.flatMap((item) => item.records))];
 
 /** @param {Entry} entry */
-function labelOf({ type, name, value, date, sources }) {
+function labelOf({ type, name, value, date, sources, phase, status }) {
   const when = date ?? sources[0]?.date;
   const title = type === "Encounter" ? t("Visit: {name}", { name: apart(name) }) : apart(name);
-  return [title, value && apart(value), when && writtenDay(when)].filter(Boolean).join(" · ");
+  const ended = phase === "past" && /^(Medication|Condition|Allergy|ServiceRequest)/.test(type) && status;
+  return [title, value && apart(plainUnits(value)), ended, when && writtenDay(when)].filter(Boolean).join(" · ");
 }
 
 /** A name without its strength or its qualifier, as a letter would write it. @param {string} name */

@@ -180,7 +180,7 @@ async function preview(items, chosen, hidden) {
 function excerptFor({ chart, byId }, chosen, name) {
   const entries = chosen.flatMap((item) => item.entry ?? []);
   if (!entries.length) return undefined;
-  const { bundle, records } = excerptOf(chart, allEntries(chart), entries, { name });
+  const { bundle, records } = excerptOf(chart, allEntries(chart), entries, { name, selfReported: t("Self-reported") });
   return { content: utf8(JSON.stringify(bundle)), records: [...records].flatMap((id) => byId.get(id) ?? []) };
 }
 
