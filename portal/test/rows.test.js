@@ -301,3 +301,16 @@ test("a value is not repeated in other units", async () => {
   assert.match(text, /170 cm/);
   assert.doesNotMatch(text, /iso21090/);
 });
+
+test("an order is not current if the statement of the same course ended years ago", async () => {
+  const request = order({ text: "1 daily" }, { authoredOn: "2017-09-25" });
+  const statement = (start) => ({
+    resourceType: "MedicationStatement",
+    status: "completed",
+    medicationCodeableConcept: request.medicationCodeableConcept,
+    dosage: request.dosageInstruction,
+    effectivePeriod: { start, end: "2018-09-25" },
+  });
+  assert.match(await pageText("medications", [request, statement("2017-09-25")]), /Older prescriptions/);
+  assert.doesNotMatch(await pageText("medications", [request, statement("2016-01-01")]), /Older prescriptions/);
+});

@@ -2,8 +2,8 @@
 
 import { grouped } from "../../../../sdk/javascript/src/health/chart.js";
 import { unlessOlderPeer } from "../../../../sdk/javascript/src/health/refusals.js";
-import { billsOf, totalOf } from "../bills.js";
-import { claimName, STATES } from "../claim.js";
+import { balanceOf, billsOf, totalOf } from "../bills.js";
+import { claimName, isFinal, STATES } from "../claim.js";
 import { markSeen, sortOut, unseenRecords } from "../messages/unread.js";
 import { requestsOf } from "../requests/index.js";
 import { apart, moment, t } from "../texts.js";
@@ -73,6 +73,17 @@ export async function bills({ health: { me }, markIncomplete }) {
   if (found.hasFailed) markIncomplete();
   const { amounts, isIncomplete } = totalOf(found, me.now());
   const items = found.bills.map(claimNews);
+  const unknown = found.bills.filter((bill) => isFinal(bill) && !balanceOf(bill));
+  if (unknown.length)
+    items.unshift({
+      id: "bills without amounts",
+      state: unknown.map(({ claim }) => claim.id).join(),
+      icon: "bill",
+      title: t("You may owe money for bills whose amounts cannot be shown here"),
+      details: [t("Ask the hospital or your insurer.")],
+      href: "#/insurance",
+      menu: "insurance",
+    });
   if (!amounts.length) return items;
   const amount = amounts.join(" + ");
   const details = [isIncomplete && t("Some amounts are not known yet.")];

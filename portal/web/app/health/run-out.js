@@ -5,6 +5,7 @@ import { choice, items, texts, word } from "../../../../sdk/javascript/src/care/
 import { courseHoursIn, hoursIn, saysAsNeeded } from "./phrases.js";
 
 /** @import { Entry, Fhir } from "../sdk/care.js" */
+/** @typedef {import("./model.js").Entry} Medicine */
 
 const HOUR_MS = 3_600_000;
 /** A course can begin late, and a supply outlasts its prescription. */
@@ -35,4 +36,22 @@ export function hasRunOut(entry, resource, now) {
   const stated = [word(validityPeriod?.end), ...periods.map((extension) => word(extension.valuePeriod?.end))];
   const ends = [courseEnd, ...stated.map(Date.parse)].filter(Number.isFinite);
   return ends.length > 0 && Math.max(...ends, recorded) + MARGIN_MS < now;
+}
+
+/**
+ * Whether another entry of the same drug and dose says that the course which this order began ended over a year ago.
+ * @param {Medicine} order @param {Medicine[]} medicines @param {number} now in milliseconds
+ */
+export function hasEndedElsewhere(order, medicines, now) {
+  const { course, dose, sources } = order;
+  if (!course?.start) return false;
+  const lastRecorded = Math.max(Date.parse(course.start), ...sources.map(({ date }) => Date.parse(date ?? "") || 0));
+  return medicines.some((other) => {
+    const end = Date.parse(other.course?.end ?? "");
+    const isSameCourse =
+      other.course?.start === course.start && other.course?.keys.some((key) => course.keys.includes(key));
+    return (
+      other !== order && isSameCourse && `${other.dose}` === `${dose}` && lastRecorded <= end && end + MARGIN_MS < now
+    );
+  });
 }

@@ -41,10 +41,13 @@ export async function page(me) {
 }
 
 /** @param {Session} me @param {Bills} found */
-async function cover(me, { benefits, hasFailed }) {
+async function cover(me, { benefits, bills, hasFailed }) {
   const covers = await benefits();
   if (covers.length) return covers.map((it) => benefitFacts(me, it));
-  return faint(hasFailed ? t("Not known") : t("No insurance cover is recorded for today."));
+  if (hasFailed) return faint(t("Not known"));
+  if (bills.some((bill) => bill.isLinked))
+    return faint(t("The cover of your earlier account cannot be shown here. Ask your insurer to enrol this account."));
+  return faint(t("No insurance cover is recorded for this account today. If you are insured, ask your insurer."));
 }
 
 /** @param {Bills} found @param {number} now */
