@@ -6,7 +6,6 @@ from pathlib import Path
 from typing import Any
 
 import hl7
-
 from verdict import NUMBER, Entry, Verdict, has_flag, has_value, shows, squeezed
 
 
