@@ -16,6 +16,7 @@ use crate::ehr::{LeftOut, kind_of};
 use crate::ledger;
 use crate::sync::entries::{self, Entry, Stored, VITAL_SIGNS, head_of, visit_of};
 use crate::sync::journal::{Page, Written};
+use crate::sync::placing::is_visit;
 use crate::sync::report::Report;
 use crate::sync::resources::Resources;
 
@@ -49,7 +50,10 @@ impl Writer {
                 stored.staying.insert(entry.name);
             }
         }
-        let leaving = leaving(chart, &entries::choose(&chart.entries, &stored), page, open);
+        let mut leaving = leaving(chart, &entries::choose(&chart.entries, &stored), page, open);
+        for (_, names) in leaving.extract_if(.., |group, _| has_one_entry(chart, group)) {
+            stored.staying.extend(names);
+        }
         let divisible = self.divisible((patient, page), leaving.keys().copied()).await?;
         for (group, names) in leaving {
             if chart.frozen.contains(group) || !divisible.contains(group) {
@@ -229,6 +233,11 @@ fn leaving<'a>(
         }
     }
     leaving
+}
+
+/// The record of a type with one entry can already be hidden by itself, so moving that entry would gain nothing.
+fn has_one_entry(chart: &Undivided<'_>, group: &str) -> bool {
+    !is_visit(group) && chart.entries.iter().filter(|entry| entry.group == group).count() == 1
 }
 
 /// A closed record that the journal had lost is taken to hold what belongs in it now.
