@@ -30,7 +30,7 @@ export function seriesRow(view, series, day) {
   const latestDay = writtenDay(dateOf(latest[0]));
   const about = [
     !originsDiffer && latestDay !== day && latestDay,
-    results.length > 1 && !isReport && !view.isCompact && t("{count} results", { count: results.length }),
+    results.length > 1 && !isReport && t("{count} results", { count: results.length }),
     !view.isCompact && series.trend && TRENDS[series.trend],
   ];
   const summary = [
