@@ -49,10 +49,13 @@ export function fromLatest(me, draw) {
   return more().then(() => place);
 }
 
+/** @param {import("./model.js").Grant} grant */
+export const isEmergencyGrant = ({ effect, purposes }) => effect === "permit" && purposes.includes("ETREAT");
+
 /** The entries of all emergency accesses and their reviews. Each has a grant, which tells its time. @param {Session} me */
 export async function emergencyEntries(me) {
   const { listMine, getEmergency } = me.contracts.consent;
-  const grants = (await all(listMine)).filter((it) => it.effect === "permit" && it.purposes.includes("ETREAT"));
+  const grants = (await all(listMine)).filter(isEmergencyGrant);
   const found = grants.map(async ({ id, until }) => {
     const emergency = await getEmergency(id).catch(unlessAbsent);
     if (!emergency) return [];

@@ -3,6 +3,7 @@
 import { isBlockOn } from "../../../../sdk/javascript/src/health/consent.js";
 import { given, termsOf } from "../grant.js";
 import { checkLater } from "../health/subjects.js";
+import { isEmergencyGrant } from "../log-pages.js";
 import { all } from "../sdk.js";
 import { go } from "../shell.js";
 import { day, moment, t } from "../texts.js";
@@ -19,7 +20,7 @@ export async function access({ health: { me } }) {
     all(me.person.agreed.consent.listRequests),
     all(me.contracts.consent.listMine),
   ]);
-  const emergencies = grants.filter(({ effect, purposes }) => effect === "permit" && purposes.includes("ETREAT"));
+  const emergencies = grants.filter(isEmergencyGrant);
   const asked = await Promise.all(requests.map((request) => accessRequest(me, request, grants)));
   return [...asked, ...emergencies.map(emergencyAccess)];
 }
