@@ -10,6 +10,7 @@ import { all, CONTENT_BYTES_MAX, utf8 } from "./sdk.js";
 import { go } from "./shell.js";
 import { day, isoDay, t } from "./texts.js";
 import { Mistake } from "./trouble.js";
+import { prefilledFromFile } from "./uploads.js";
 import { KINDS } from "./words.js";
 
 /** @import { Listed } from "./sdk.js" */
@@ -85,17 +86,17 @@ export const titleOf = (record) =>
 /** @param {Session} me @param {string} patient */
 export function addForm(me, patient) {
   const fields = [
+    field(t("File or photo"), "file", { type: "file", required: false }),
+    lines(t("Or type the text"), "text", { required: false }),
     field(t("Title"), "title", { maxlength: 200, dir: "auto" }),
     choice(t("Type"), "kind", Object.entries(KINDS)),
     field(t("Date"), "date", { type: "date", value: isoDay(me.now()) }),
-    field(t("File or photo"), "file", { type: "file", required: false }),
-    lines(t("Or type the text"), "text", { required: false }),
   ];
-  return form(fields, t("Add document"), async (typed) => {
+  const adding = form(fields, t("Add document"), async (typed) => {
     const [file, text] = [typed.file("file"), typed.text("text")];
     if (!file === !text) throw new Mistake(t("Either choose a file or type a text."));
     const card = {
-      title: typed.text("title"),
+      title: oneLine(typed.text("title")),
       kind: typed.text("kind"),
       date: typed.text("date"),
       source: file && oneLine(file.name),
@@ -103,6 +104,7 @@ export function addForm(me, patient) {
     const { id } = await me.person.records.add(file ? await bytesOf(file) : utf8(text), { patient, card });
     go(await storedNotice(me, id, t("The document was added.")));
   });
+  return prefilledFromFile(adding);
 }
 
 /** A clinician who may not read the chart needs the id to withdraw the record. @param {Session} me @param {string} id @param {string} text */

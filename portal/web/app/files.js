@@ -2,7 +2,7 @@
 
 import { extensionOf, safeFileName } from "../../../sdk/javascript/src/formats/file-names.js";
 import { h } from "./dom.js";
-import { actions, download, faint } from "./parts.js";
+import { actions, callout, download, faint } from "./parts.js";
 import { hex } from "./sdk.js";
 import { t } from "./texts.js";
 
@@ -42,23 +42,40 @@ export function noteText(text) {
   return h("div", { class: "written note-text", dir: "auto" }, shown);
 }
 
-const cannotShow = () => faint(t("This browser cannot show this file. Download it to open it in another app."));
+/** The portal has no decoders of its own (decision 33). @param {ReturnType<typeof mediaKind>} kind */
+function cannotShow(kind) {
+  if (!kind) return faint(t("This browser cannot show this file. Download it to open it in another app."));
+  const hint =
+    kind.ending === "pdf"
+      ? t("This browser does not show PDFs inside a page. Choose Download to read it in your PDF app.")
+      : t("This browser cannot show {format} images. Choose Download to see it in your photo app, or use Safari.", {
+          format: kind.ending.toUpperCase(),
+        });
+  return callout("plain", hint);
+}
+
+/** A tab of its own has the viewer's zoom, search and page numbers. @param {string} src @param {string} title */
+const pdfFrame = (src, title) =>
+  h(
+    "div",
+    { class: "stack" },
+    actions(h("a", { class: "button", href: src, target: "_blank" }, t("Open in a new tab"))),
+    h("iframe", { class: "pdf", src: `${src}#toolbar=0&view=FitH`, title }),
+  );
 
 /** An image or a PDF. Any other file gets a hint. @param {Bytes} bytes @param {string} title */
 export function viewer(bytes, title) {
   const kind = mediaKind(bytes);
-  if (!kind || (kind.ending === "pdf" && !navigator.pdfViewerEnabled)) return cannotShow();
+  if (!kind || (kind.ending === "pdf" && !navigator.pdfViewerEnabled)) return cannotShow(kind);
   for (const [element, address] of addresses)
     if (!element.isConnected && addresses.delete(element)) URL.revokeObjectURL(address);
   const src = URL.createObjectURL(new Blob([bytes], { type: kind.type }));
-  const shown =
-    kind.ending === "pdf"
-      ? h("iframe", { class: "pdf", src: `${src}#toolbar=0&view=FitH`, title })
-      : h("img", { src, alt: title });
-  shown.addEventListener("load", () => addresses.set(shown, src));
+  const shown = kind.ending === "pdf" ? pdfFrame(src, title) : h("img", { src, alt: title });
+  // A frame's load event does not bubble.
+  shown.addEventListener("load", () => addresses.set(shown, src), { capture: true });
   shown.addEventListener("error", () => {
     URL.revokeObjectURL(src);
-    shown.replaceWith(kind.isRare ? cannotShow() : faint(t("This file is damaged.")));
+    shown.replaceWith(kind.isRare ? cannotShow(kind) : faint(t("This file is damaged.")));
   });
   return shown;
 }
