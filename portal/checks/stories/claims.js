@@ -182,7 +182,7 @@ async function correct(cast) {
   await owes(patient, ["840.00 USD"], false);
   await (await releaseAll(clerk)).click("Pay and close");
   await clerk.go("#/payments");
-  await seesRow(clerk, "billing-doctor", /created.*40\.00.CARE/);
+  await seesRow(clerk, "billing-doctor", /coinsurance.*40\.00.CARE/);
   await clerk.unfold("Show claims");
   await clerk.sees(/-40\.00.USD/);
   await clerk.shot("payments");
@@ -286,7 +286,7 @@ async function byBank(cast) {
   await (await patient.go("#/insurance")).click("Remove access");
   await patient.sees("No insurer can see your bills.");
   await confirm(cast, "E", "Approve", "Payment pending");
-  await (await releaseAll(clerk)).sees(/Bank transfer of 80\.00.USD/);
+  await (await releaseAll(clerk)).sees(/Bank transfer of 80\.00.USD to HospitalA/);
   await clerk.fill({ reference: "ACH-77" });
   await clerk.shot("bank-transfer");
   await clerk.click("Record and close");
@@ -354,7 +354,7 @@ const privately = ({ plan }, transient) => ({ transient, endorsers: [plan.insure
 /** Checks the total on the Bills page. */
 async function owes(patient, amounts, isIncomplete) {
   await patient.go("#/insurance");
-  const none = isIncomplete ? "Not known yet" : "Nothing to pay";
+  const none = isIncomplete ? "Not known" : "Nothing to pay";
   assert.equal(
     await patient.page.locator(".figure").textContent(),
     amounts.map((it) => it.replace(" ", "\u00a0")).join(" + ") || none,

@@ -20,7 +20,7 @@ const EXPECTED = {
   clara: { health: ["Anaphylaxis"] },
   "doctor-a": { "": ["Alice Example", "A-100231"], inbox: ["Could that have played a part?"] },
   "doctor-b": { "": ["Ben Sample", "B-561930"] },
-  "insurer-clerk": { "": ["Dr. Anna Exemplar", "208.00", "M-40117"] },
+  "insurer-clerk": { "": ["Dr. Anna Exemplar", "208.00", "M-40117", "Example Bank, account 0000 1234"] },
   researcher: { "": STUDIES },
   ethics: { "": STUDIES },
   auditor: { "": ["Active"] },

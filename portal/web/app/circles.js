@@ -3,7 +3,7 @@
 import { fileText } from "./forms.js";
 import { download } from "./parts.js";
 import { readPrivate, updatePrivate } from "./private-store.js";
-import { moment, t } from "./texts.js";
+import { t } from "./texts.js";
 import { Mistake } from "./trouble.js";
 
 /** @import { Typed } from "./forms.js" */
@@ -86,16 +86,6 @@ export async function syncPlans(me) {
 
 /** @param {Paper} paper */
 export const savePlan = (paper) => download(`plan-${paper.plan.id.slice(0, 8)}.json`, JSON.stringify(paper, null, 2));
-
-/** @param {Session} me @param {Paper} paper */
-export function planName(me, { plan }) {
-  const others = [plan.insurer, ...plan.network].filter((it) => it !== me.person.org).map(me.organisation);
-  const name = t("{organisation}, created {moment}", {
-    moment: moment(plan.registered),
-    organisation: others.join(", "),
-  });
-  return `${name} (${plan.id.slice(0, 8)})`;
-}
 
 /** `system|code`, as claims and plans name a service. @param {string} typed */
 export function serviceCode(typed) {

@@ -7,16 +7,16 @@ import { h } from "../dom.js";
 import { actions, card, facts, faint } from "../parts.js";
 import { qrImage } from "../qr.js";
 import { t } from "../texts.js";
-import { spaced } from "../user.js";
 import { httpsLink } from "../visits/locations.js";
+import { accountFacts, billingOf, hasAccount } from "./bank.js";
 import { transferCode } from "./transfer.js";
 
 /** Nothing unless something is left to pay. @param {import("../session.js").Session} me @param {import("../bills.js").Bill} bill */
 export function howToPay(me, bill) {
-  const [balance, { claim, explanation }, { network }] = [balanceOf(bill), bill, me.portal];
+  const [balance, { claim, explanation }] = [balanceOf(bill), bill];
   if (!balance || balance.amount <= 0) return undefined;
-  const billing = claim.provider === network.organisation ? network.billing : undefined;
-  const [reference, iban, url] = [claimName(claim, explanation), billing?.iban, httpsLink(billing?.link ?? "")];
+  const billing = billingOf(me, claim.provider);
+  const [reference, url] = [claimName(claim, explanation), httpsLink(billing?.link ?? "")];
   const code = billing && transferCode(billing, balance, reference);
   const modules = code && qr(code, "M");
   return card(
@@ -31,9 +31,7 @@ export function howToPay(me, bill) {
       ),
     facts([
       [t("Payee"), billing?.payee ?? me.organisation(claim.provider)],
-      ["IBAN", iban && spaced(iban)],
-      ["BIC", iban && billing?.bic],
-      [t("Bank account"), billing?.account],
+      ...accountFacts(billing),
       [t("Amount"), billedMoney(balance.amount, balance.currency)],
       [t("Payment reference"), reference],
     ]),
@@ -41,8 +39,7 @@ export function howToPay(me, bill) {
       h("div", { class: "payment-code" }, qrImage(modules, t("Payment QR code"))),
       faint(t("Scan this code with your banking app.")),
     ],
-    !iban &&
-      !billing?.account &&
+    !hasAccount(billing) &&
       !url &&
       faint(t("Ask {organisation} for its bank details.", { organisation: me.organisation(claim.provider) })),
   );

@@ -2,15 +2,16 @@
 
 import { duesOf } from "../../../../sdk/javascript/src/claims/paying.js";
 import { grouped } from "../../../../sdk/javascript/src/health/chart.js";
-import { planName } from "../circles.js";
+import { accountFacts, billingOf, hasAccount } from "../bills/bank.js";
 import { billedMoney, paidIn } from "../claim.js";
 import { h } from "../dom.js";
 import { button, field, form } from "../forms.js";
-import { actions, deferred, faint } from "../parts.js";
+import { actions, deferred, facts, faint } from "../parts.js";
 import { go } from "../shell.js";
 import { t } from "../texts.js";
 import { failureList } from "./batch.js";
-import { desksOf } from "./desks.js";
+import { desksOf, memberName } from "./desks.js";
+import { isPaidToMember, planName } from "./names.js";
 import { inPlainWords, plainly } from "./refusals.js";
 
 /** @import { Typed } from "../forms.js" */
@@ -60,13 +61,25 @@ async function transferForm(me, desk, claims) {
   } = await desk.previewPayment(claims);
   if (!next) return failureList(failed);
   const [{ total, practitioner }, currency] = [next.remittance, paidIn(desk.paper)];
-  const title = t("Bank transfer of {amount} to {name}", {
-    amount: billedMoney(BigInt(total), currency),
-    name: me.nameOf(practitioner),
-  });
+  const isToMember = isPaidToMember(next);
+  const name = isToMember ? await memberName(me, next.plan, practitioner) : me.organisation(next.provider);
+  const billing = isToMember ? undefined : billingOf(me, next.provider);
+  const title = t("Bank transfer of {amount} to {name}", { amount: billedMoney(BigInt(total), currency), name });
   const fields = [
     h("h3", {}, title),
-    faint(planName(me, desk.paper)),
+    facts([
+      [t("Account holder"), hasAccount(billing) && billing?.payee],
+      ...accountFacts(billing),
+      [t("Payee on the claims"), !isToMember && me.nameOf(practitioner)],
+      [t("Claims"), `${next.remittance.claims.length}`],
+      [t("Plan"), planName(me, desk.paper)],
+    ]),
+    total !== "0" &&
+      faint(
+        hasAccount(billing)
+          ? t("This is the account that the hospital shows on its bills. If you have agreed on another, use that.")
+          : t("This portal has no bank details for {name}. Use those in your payment system.", { name }),
+      ),
     failureList(failed),
     total === "0"
       ? faint(t("Nothing is due, so no transfer is needed."))

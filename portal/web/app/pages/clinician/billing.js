@@ -1,12 +1,13 @@
 // A clinician bills a patient's insurer. A hospital's own system submits FHIR with `carecord claim submit`.
 
 import { unlessAbsent } from "../../../../../sdk/javascript/src/health/refusals.js";
-import { loadPlans, planName, serviceCode } from "../../circles.js";
+import { loadPlans, serviceCode } from "../../circles.js";
 import { datesOf } from "../../claim.js";
 import { billFields, UNITS_MAX } from "../../claims/bill-form.js";
 import { claimCells } from "../../claims/cells.js";
 import { benefitFacts } from "../../claims/explanation.js";
 import { submit } from "../../claims/filing.js";
+import { planName } from "../../claims/names.js";
 import { h } from "../../dom.js";
 import { explained } from "../../explained.js";
 import { choice, countField, field, fileField, fileText, form } from "../../forms.js";

@@ -1,9 +1,9 @@
 // One member's cover: what is left of the deductible, and renewal, plan change and termination.
 
-import { planName } from "../../circles.js";
 import { datesOf } from "../../claim.js";
 import { deskOf, desksOf, memberName } from "../../claims/desks.js";
 import { benefitFacts } from "../../claims/explanation.js";
+import { planName } from "../../claims/names.js";
 import { inPlainWords } from "../../claims/refusals.js";
 import { choice, field, form } from "../../forms.js";
 import { actions, card, faint, folded, link, row, rows } from "../../parts.js";

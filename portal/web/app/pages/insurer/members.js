@@ -1,8 +1,8 @@
 // An insurer's members, as the ledger has them.
 
-import { planName } from "../../circles.js";
 import { datesOf } from "../../claim.js";
 import { desksOf, memberName } from "../../claims/desks.js";
+import { planName } from "../../claims/names.js";
 import { inPlainWords } from "../../claims/refusals.js";
 import { explained } from "../../explained.js";
 import { choice, field, form } from "../../forms.js";

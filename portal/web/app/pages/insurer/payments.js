@@ -1,8 +1,8 @@
 // An insurer's remittances, and what payees still owe.
 
-import { planName } from "../../circles.js";
 import { billedMoney, claimName, paidIn } from "../../claim.js";
 import { desksOf } from "../../claims/desks.js";
+import { isPaidToMember, planName } from "../../claims/names.js";
 import { h } from "../../dom.js";
 import { longTable } from "../../long-table.js";
 import { callout, card, deferred, faint, link, onDemand } from "../../parts.js";
@@ -65,12 +65,15 @@ async function fromEachPlan(me, list) {
 }
 
 /** @param {Session} me @param {RemittanceDetails & { paper: Paper }} details */
-function cellsOf(me, { remittance, reference, offset, carriedForward, paper }) {
+function cellsOf(me, details) {
+  const { remittance, provider, reference, offset, carriedForward, paper } = details;
   const { id, at, practitioner, total, claims } = remittance;
   const currency = paidIn(paper);
   return [
     [moment(at), reference && h("small", {}, reference)],
-    me.nameOf(practitioner),
+    isPaidToMember(details)
+      ? me.nameOf(practitioner)
+      : [me.organisation(provider), h("small", {}, me.nameOf(practitioner))],
     [
       billedMoney(BigInt(total), currency),
       offset > 0 &&

@@ -2,10 +2,11 @@
 
 import { dayText, today } from "../../../../../sdk/javascript/src/claims/days.js";
 import { unlessAbsent } from "../../../../../sdk/javascript/src/health/refusals.js";
-import { circlesOf, enter, keepPlan, loadPlans, planName, savePlan, serviceCode } from "../../circles.js";
+import { circlesOf, enter, keepPlan, loadPlans, savePlan, serviceCode } from "../../circles.js";
 import { billedMoney, datesOf, serviceName } from "../../claim.js";
 import { UNITS_MAX } from "../../claims/bill-form.js";
 import { desksOf, memberName } from "../../claims/desks.js";
+import { planName } from "../../claims/names.js";
 import { filled, h } from "../../dom.js";
 import { amount, amountField, button, choice, countField, field, fileField, fileText, form } from "../../forms.js";
 import { actions, card, empty, facts, faint, folded, table } from "../../parts.js";
