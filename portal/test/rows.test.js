@@ -104,6 +104,8 @@ test("only a course that ran out over a year ago is listed apart", async () => {
       "Older prescriptions",
     );
   assert.ok(await isApart("1 capsule 6-hourly for 5 days", 900));
+  for (const text of ["2 daily for 5 days, then 1 daily for 5 days", "1 daily, Until Wed 5/27/2020", "bis 27.05.2020"])
+    assert.ok(await isApart(text, 900), text);
   assert.ok(await isApart("1 daily", 900, { dispenseRequest: { validityPeriod: { end: daysAgo(500) } } }));
   const counted = (count) => ({ dosageInstruction: [{ text: "1 daily", ...every(1, 1, "d", { count }) }] });
   assert.ok(await isApart("", 900, counted(365)));
@@ -115,6 +117,8 @@ test("only a course that ran out over a year ago is listed apart", async () => {
     "2 daily for 5 days, then 1 daily",
     "1 daily for 5 days as needed",
     "for 3 days every month",
+    "Hold until 5/27/2020",
+    "2 daily until 5/27/2020, then 1 daily",
   ])
     assert.ok(!(await isApart(text, 900)), text);
 });
@@ -289,9 +293,14 @@ test("an entry that only says that nothing is known is marked as such", async ()
     resourceType: "AllergyIntolerance",
     code: { ...coded(SNOMED, "1631000175102"), text: "Not on File" },
   };
-  assert.match(await pageText("allergies", [notAsked]), /Not on File No information was recorded/);
+  assert.match(
+    await pageText("allergies", [notAsked]),
+    /No current allergy is recorded\..* no information on this\. It says: “Not on File”\.$/,
+  );
+  const noProblems = condition("No information about problems", "active");
+  assert.match(await pageText("conditions", [noProblems]), /^Current conditions No current condition/);
   const real = { ...notAsked, reaction: [{ manifestation: [{ text: "Hives" }] }] };
-  assert.doesNotMatch(await pageText("allergies", [real]), /No information was recorded/);
+  assert.doesNotMatch(await pageText("allergies", [real]), /no information/);
 });
 
 test("a value is not repeated in other units", async () => {
@@ -303,14 +312,83 @@ test("a value is not repeated in other units", async () => {
 });
 
 test("an order is not current if the statement of the same course ended years ago", async () => {
-  const request = order({ text: "1 daily" }, { authoredOn: "2017-09-25" });
+  const request = order({ text: "1 tablet daily" }, { authoredOn: "2017-09-25" });
   const statement = (start) => ({
     resourceType: "MedicationStatement",
     status: "completed",
     medicationCodeableConcept: request.medicationCodeableConcept,
-    dosage: request.dosageInstruction,
+    dosage: [{ text: "One tablet every day" }],
     effectivePeriod: { start, end: "2018-09-25" },
   });
-  assert.match(await pageText("medications", [request, statement("2017-09-25")]), /Older prescriptions/);
+  assert.match(
+    await pageText("medications", [request, statement("2017-09-25")]),
+    /Older prescriptions.*course ended in 2018/,
+  );
   assert.doesNotMatch(await pageText("medications", [request, statement("2016-01-01")]), /Older prescriptions/);
+});
+
+test("an old order, and a course that should be over, do not read as plainly current", async () => {
+  const page = (text, authoredOn) => pageText("medications", [order({ text }, { authoredOn })]);
+  assert.match(await page("1 daily", "2019-05-28"), /may no longer be in use\. Drug 5 mg tablet From 2019/);
+  assert.match(await page("1 daily for 5 days", daysAgo(60)), /Drug 5 mg tablet May have ended/);
+  for (const text of [await page("1 daily", daysAgo(400)), await page("1 daily for 5 days", daysAgo(3))])
+    assert.match(text, /^Current medications Drug 5 mg tablet 1 daily/);
+});
+
+test("a stopped entry says that its medicine also has a current one", async () => {
+  const stopped = order({ text: "2 daily" }, { status: "stopped", authoredOn: daysAgo(90) });
+  const page = (...others) => pageText("medications", [stopped, ...others], { isUnfolded: true });
+  assert.match(await page(order({ text: "1 daily" }, { authoredOn: daysAgo(9) })), /2 daily Another entry .* current/);
+  assert.doesNotMatch(await page(), /Another entry/);
+});
+
+test("what is written for the pharmacy stays in the details", async () => {
+  const patientInstruction = "1 tab Oral (given by mouth) 2 times a day. Refills: 0.";
+  const text = "25 mg = 1 tab, Oral, BID, 60 tab, 0 Refill(s)";
+  await checkDose({ text, patientInstruction }, "1 tab by mouth 2 times a day. 25 mg per dose");
+  for (const other of ["25 mg = 1 tab, Oral, TID", "50 mg = 2 tab, Oral, BID", "1 tab, Oral, BID, with food only"])
+    await checkDose({ text: other, patientInstruction }, `${other} · 1 tab by mouth 2 times a day.`);
+  await checkDose({ text: "Oral, 2 tab, 0 Refill(s)" }, "Oral, 2 tab");
+  await checkDose({ text: "0 Refill(s)" }, "No dose is recorded.");
+  await checkDose({ text: "Take 1 daily., Starting Tue 5/28/2019, Normal" }, "Take 1 daily. Starting Tue 5/28/2019");
+  const medicationCodeableConcept = { text: "template non-formulary (medication) (atenolol (atenolol 25 mg tablet))" };
+  assert.match(
+    await pageText("medications", [order({}, { medicationCodeableConcept })]),
+    /ions atenolol 25 mg tablet /,
+  );
+});
+
+test("a diagnosis with a severity leads its repeat without one", async () => {
+  const asthma = (text, recordedDate) => condition("Asthma", "active", { severity: text && { text }, recordedDate });
+  const text = await pageText("conditions", [asthma(undefined, "2022"), asthma("Mild", "2021")]);
+  assert.match(text, /^Current conditions Asthma Severity: Mild(?!.*Asthma)/);
+  assert.match(await pageText("conditions", [asthma("Severe", "2022"), asthma("Mild", "2021")]), /Severe.*Mild/);
+});
+
+test("her own blood pressure and the hospital's are one test", async () => {
+  const own = [{ ...observationOf("pressure", [124, 78]), effectiveDateTime: "2026-04-01T09:00:00Z" }];
+  const text = await pageText("results", [systolic(155), diastolic(85)], { own });
+  assert.match(text, /^Vital signs Blood pressure 2 results 124\/78 mmHg Self-reported.*155\/85 mmHg/);
+  assert.equal(text.match(/Blood pressure/g).length, 1);
+});
+
+test("a value keeps a synonym that could say something else", async () => {
+  const value = (text, display) => {
+    const valueCodeableConcept = { text, ...coded(SNOMED, "1234567", display) };
+    return pageText("results", [measured("1-8", "Test", 0, "", { valueQuantity: undefined, valueCodeableConcept })]);
+  };
+  assert.match(await value("Yellow", "Yellow colour"), /Yellow$/);
+  assert.match(await value("Detected", "Not detected"), /Not detected/);
+});
+
+test("a doctor's summary names the rows that it folds, and folds no high-risk allergy", async () => {
+  const allergies = [..."ABCDEFGHIJKL"].map((letter, at) => ({
+    resourceType: "AllergyIntolerance",
+    code: { text: `Allergen ${letter}` },
+    criticality: at < 6 ? "high" : "low",
+  }));
+  const text = await pageText("", allergies, { role: "practitioner" });
+  assert.equal(text.match(/High risk/g).length, 6);
+  assert.match(text, /6 more : Allergen G; .*Allergen L/);
+  assert.doesNotMatch(await pageText("", allergies), /6 more/);
 });

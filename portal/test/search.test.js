@@ -5,6 +5,8 @@ import { test } from "node:test";
 import { part, readableText } from "../web/app/letters/layout.js";
 import { entryText, hasFileWithoutText } from "../web/app/search/entry-text.js";
 import { comparable, hasAll, patternsOf, snippetOf } from "../web/app/search/match.js";
+import { corrected } from "../web/app/search/spelling.js";
+import { SYNONYMS } from "../web/app/search/synonyms.js";
 
 const finds = (query, text) => hasAll(comparable(text), patternsOf(query));
 const snippet = (query, text) =>
@@ -27,6 +29,36 @@ test("all words must occur, in any order, case and accent", () => {
     ["a+b (c", "a+b c", true],
   ])
     assert.equal(finds(query, text), expected, query);
+});
+
+test("an everyday word finds the record's word, but one drug does not find another", () => {
+  for (const [query, text, expected] of [
+    ["tetanus", "Tdap", true],
+    ["tetanus", "Ltd", false],
+    ["flu shot", "Influenza, high dose\nImmunization", true],
+    ["flu", "Fluoxetine", false],
+    ["Blood thinners", "Warfarin 3 mg", true],
+    ["Blutverdünner", "Apixaban", true],
+    ["blood thinner", "Blood pressure", false],
+    ["warfarin", "Apixaban", false],
+    ["heart attack", "Acute myocardial infarction", true],
+    ["high blood pressure", "Blood pressure: high", true],
+    ["heart attack", "Systemic lupus", false],
+    ["covid", "Coronary heart disease", false],
+    ["antibiotics", "Amoxicillin", true],
+    ["sugar", "Hemoglobin A1c", true],
+  ])
+    assert.equal(finds(query, text), expected, query);
+  for (const term of [...SYNONYMS.values()].flat()) assert.equal(comparable(term).trim(), term);
+});
+
+test("one slip is corrected, but not in a number, a short word or a word that is found", () => {
+  const texts = ["warfarin 1000 mg", "gout", "ileum ilium"];
+  for (const typed of ["warfrin", "warfarrin", "warferin", "wrafarin"])
+    assert.deepEqual(corrected([typed], texts), ["warfarin"]);
+  assert.deepEqual(corrected(["tetnus"], texts), ["tetanus"]);
+  const kept = ["10000", "goat", "ilium", "wrfrin"];
+  assert.deepEqual(corrected(kept, texts), kept);
 });
 
 test("a snippet marks the words as they were written", () => {

@@ -2,8 +2,8 @@
 
 import { withoutHierarchy } from "../questions/expected.js";
 
-/** The LOINC codes of systolic and diastolic pressures, which a page joins under one name. */
-const PRESSURES = ["8480-6", "8462-4"];
+/** The LOINC and SNOMED CT codes of blood pressures and their panels, which a page joins under one name. */
+const PRESSURES = ["8480-6", "8462-4", "85354-9", "55284-4", "35094-2", "75367002"];
 
 const namesOf = (concept) => [concept?.text, ...(concept?.coding ?? []).map((it) => it.display)].filter(Boolean);
 const timeOf = (it) =>

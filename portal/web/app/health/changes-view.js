@@ -15,6 +15,8 @@ import { diagnosesAt, medicineChangesAt, undatedStops } from "./visit-changes.js
 /** @import { Change, Kind } from "./visit-changes.js" */
 
 const UNDATED_UNFOLDED_MAX = 5;
+/** The chart's remark, in English and German. It says nothing new on the page of that visit. */
+const NAMES_ITS_VISIT = /^(from a hospital stay|aus einem Krankenhausaufenthalt)/;
 
 /** In the order in which they are shown. @type {Record<Kind, string>} */
 const HEADINGS = {
@@ -85,7 +87,7 @@ function medicineRow(health, { kind, entry, before, isLinked }) {
   const notes = [
     earlier && t("Before: {medicine}", { medicine: earlier }),
     reason && `${reason.label}: ${reason.text}`,
-    ...(entry.remarks ?? []),
+    ...(entry.remarks ?? []).filter((remark) => !(isLinked && NAMES_ITS_VISIT.test(remark))),
     !isLinked && t("Listed here by its date."),
   ];
   return entryLine(health, entry, [

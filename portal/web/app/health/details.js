@@ -30,7 +30,7 @@ const BOOKKEEPING = ["coded as", "category", "class", "identifier", "status", "c
 const NOT_CLINICAL = ["narrative link", "copyright"];
 const DATES = ["onset", "ended", "period", "occurrence", "last occurrence"];
 const SAYS_NOTHING =
-  /^(not in this chart|nicht in dieser Akte|code 0|–)$|^(why there is no value|Grund für den fehlenden Wert): [^,]*$/i;
+  /^(not in this chart|nicht in dieser Akte|code 0|[–-])$|^(why there is no value|Grund für den fehlenden Wert): [^,]*$/i;
 
 /** A code, or a bracket with the label of a field in it. */
 const FOR_SOFTWARE = /\b[Cc]ode \S*\d|\([^()]*\p{L}: /u;
@@ -74,7 +74,11 @@ function rowText({ shortDetails, details = [] }, { key = "", text }) {
   const isAlone = key === "reason" || details.filter((other) => other.key === key).length === 1;
   const short = isAlone && Object.hasOwn(shortDetails, key) ? localTimes(shortDetails[key]) : text;
   const isFolded = !NEVER_FOLDED.includes(key) && (isOnlyCode(short) || (short === text && FOR_SOFTWARE.test(text)));
-  return isFolded ? "" : withoutSemanticTags(short);
+  return isFolded
+    ? ""
+    : withoutSemanticTags(short)
+        .replace(/ ?<br ?\/?>/g, "\n")
+        .trim();
 }
 
 /** The texts that a row has shortened. @param {string} label @param {string[]} [whole] @param {string[]} [short] */

@@ -13,7 +13,8 @@ import {
 } from "../../../../sdk/javascript/src/care/values.js";
 import { t, writtenDay } from "../texts.js";
 import { nameOf } from "./contacts.js";
-import { amountOf, amountsIn, hoursIn, intervalsIn, mentions, saysAsNeeded } from "./phrases.js";
+import { instructionsOf, withoutSupply } from "./instructions.js";
+import { amountOf, amountsIn, hoursIn, intervalsIn, isAmong, mentions, saysAsNeeded } from "./phrases.js";
 import { isOnlyCode, withoutSemanticTags } from "./plain.js";
 
 /** @import { Fhir, wordsOf } from "../sdk/care.js" */
@@ -34,7 +35,8 @@ export function shortDoses(resource, name, words) {
   for (const dosage of dosages) {
     const isUnusual = !isObject(dosage) || JSON.stringify(dosage).includes('"modifierExtension"');
     const dose = isUnusual ? { text: words.dosage(dosage), differing: "" } : doseOf(dosage, name, words, hasSteps);
-    dose.text ||= words.dosage(dosage);
+    // An instruction that only counts the refills is no dose.
+    if (!dosage?.text) dose.text ||= words.dosage(dosage);
     if (dose.text && hasSteps && !isUnusual && dosage.sequence !== undefined)
       dose.text = t("Step {number}: {dose}", { number: words.value(dosage.sequence), dose: dose.text });
     if (dose.text) doses.push(dose);
@@ -44,7 +46,8 @@ export function shortDoses(resource, name, words) {
 
 /** @param {Fhir} dosage @param {string} name @param {Words} words @param {boolean} isStep @returns {Dose} */
 function doseOf(dosage, name, words, isStep) {
-  const { instruction, advice } = instructionsOf(dosage, words);
+  const written = [dosage.text, dosage.patientInstruction].map((text) => words.value(text));
+  const { instruction, advice } = instructionsOf(written[0], written[1], codedAmounts(dosage));
   const said = `${instruction}; ${advice}`;
   const main = [...amountParts(dosage, name, said, words), frequencyPart(dosage, said, words)];
   const unsaid = main.filter((part) => !part.isSaid && !part.differs).map((part) => part.text);
@@ -55,7 +58,7 @@ function doseOf(dosage, name, words, isStep) {
     routeOf(dosage, said, words),
     !instruction && nameOf(dosage.method),
     nameOf(dosage.site),
-    ...items(dosage.additionalInstruction).map((concept) => nameOf(concept) || words.value(concept)),
+    ...items(dosage.additionalInstruction).map((concept) => withoutSupply(nameOf(concept) || words.value(concept))),
     ...LIMIT_FIELDS.map((field) => words.dosage(only(dosage, [field]))),
   ].map((text) => withoutSemanticTags(text || ""));
   const added = additions.filter((text) => !mentions(said, text));
@@ -63,33 +66,6 @@ function doseOf(dosage, name, words, isStep) {
   const whole = main.map((part) => part.text);
   return { text: line([instruction, coded, advice, ...added]), differing: differs ? listed(whole, " ") : "" };
 }
-
-/**
- * Some systems write the instruction twice: for the pharmacy, and for the patient.
- * Hers stands alone if it has an amount and the same frequency, and the other sets no condition that hers could lack.
- * @param {Fhir} dosage @param {Words} words
- */
-function instructionsOf(dosage, words) {
-  const text = words.value(dosage.text);
-  const forPatient = words.value(dosage.patientInstruction);
-  if (!text || mentions(forPatient, text)) return { instruction: forPatient || text, advice: "" };
-  if (mentions(text, forPatient)) return { instruction: text, advice: "" };
-  const intervals = `${intervalsIn(forPatient)}`;
-  const amounts = amountsIn(forPatient);
-  const others = amountsIn(text.replace(/\bDisp-.*/s, ""));
-  const hasCondition = /\b(if|unless|hold|stop|not|no|max\w*|only|avoid|then)\b/i.test(text);
-  const isWhole =
-    intervals !== "" &&
-    intervals === `${intervalsIn(text)}` &&
-    amounts.length > 0 &&
-    !hasCondition &&
-    saysAsNeeded(text) === saysAsNeeded(forPatient) &&
-    others.every((other) => isAmong(other, amounts) || isAmong(other, codedAmounts(dosage)));
-  return isWhole ? { instruction: forPatient, advice: "" } : { instruction: text, advice: forPatient };
-}
-
-/** @param {import("./phrases.js").Amount} amount @param {import("./phrases.js").Amount[]} all */
-const isAmong = (amount, all) => all.some((other) => other.value === amount.value && other.measure === amount.measure);
 
 /** @param {Fhir} dosage */
 const dosePartsOf = (dosage) => [...items(dosage.doseAndRate), dosage].filter(isObject);

@@ -116,8 +116,8 @@ const codeLine = ({ name }) =>
 function doseLines(entry) {
   const { shortDose = [], differingDoses = [] } = entry;
   if (!shortDose.length) {
-    const isOrder = entry.type === "MedicationRequest" && mayApply(entry) && !entry.isProhibition;
-    return isOrder && !entry.dose ? [h("span", { class: "dose faint" }, t("No dose is recorded."))] : [];
+    const isOrder = entry.type === "MedicationRequest" && mayApply(entry) && !entry.isProhibition && !entry.isDenial;
+    return isOrder ? [h("span", { class: "dose faint" }, t("No dose is recorded."))] : [];
   }
   return shortDose.flatMap((text, at) => [
     h("span", { class: "dose", dir: "auto" }, text),

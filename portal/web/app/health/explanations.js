@@ -96,6 +96,61 @@ const TESTS = [
     /^(inr)$/i,
     t("The INR shows how long the blood takes to clot. It guides the dose of medicines such as warfarin."),
   ],
+  [
+    "787-2 30428-7",
+    /^(mcv)$/i,
+    t("The MCV is the average size of the red blood cells. It helps to find the cause of anaemia."),
+  ],
+  ["785-6 786-4 28539-5 28540-3", /^(mchc?)$/i, t("This shows how much haemoglobin the red blood cells contain.")],
+  ["788-0 21000-5 30385-9", /^(rdw)$/i, t("The RDW shows how much the red blood cells differ in size.")],
+  [
+    "751-8 770-8 26499-4 26511-6 731-0 736-9 26474-7 26478-8 742-7 5905-5 26484-6 26485-3 711-2 713-8 26449-9 26450-7 704-7 706-2 26444-0 30180-4",
+    /^((neutro|eosino|baso)phils|(lympho|mono)cytes)$/i,
+    t("This is one kind of white blood cell. The kinds fight different infections, and some rise with allergies."),
+  ],
+  [
+    "1751-7 61151-7 2885-2",
+    /^(albumin|total protein|protein total)$/i,
+    t("Proteins in the blood reflect nutrition, and how the liver and the kidneys work."),
+  ],
+  [
+    "1975-2 14631-6 1968-7",
+    /^((total )?bilirubin( total)?)$/i,
+    t("Bilirubin comes from old red blood cells, and the liver removes it. A high level turns the skin yellow."),
+  ],
+  [
+    "2075-0 2069-3 2028-9 20565-8 1963-8 33037-3 10466-1",
+    /^(chloride|bicarbonate|anion gap)$/i,
+    t("This helps to check the balance of salts and acids in the blood."),
+  ],
+  ["3084-1 14933-6", /^(urate|uric acid|harnsäure)$/i, t("Uric acid is a waste product. Its crystals cause gout.")],
+  [
+    "2132-9 14685-2 2284-8 14732-2",
+    /^((vitamin )?b12|folate|folsäure)$/i,
+    t("The body needs this vitamin to make blood cells, and for the nerves."),
+  ],
+  ["1989-3 62292-8 14635-7", /^(vitamin d)$/i, t("Vitamin D helps the body to take up calcium for the bones.")],
+  [
+    "3024-7 14920-3",
+    /^(free t4|ft4)$/i,
+    t("Free T4 is the main hormone of the thyroid. It is read together with the TSH."),
+  ],
+  ["2857-1", /^(psa)$/i, t("PSA is made by the prostate. Age, enlargement, inflammation and cancer can all raise it.")],
+  [
+    "10839-9 6598-7 67151-1 89579-7",
+    /^(troponin( [it])?)$/i,
+    t("Troponin enters the blood when the heart muscle is strained or damaged."),
+  ],
+  [
+    "30934-4 33762-6",
+    /^((nt-pro)?bnp)$/i,
+    t("The heart releases this hormone when it is under strain. It helps to assess heart failure."),
+  ],
+  [
+    "44261-6",
+    /^(phq-9( total score)?)$/i,
+    t("The PHQ-9 scores symptoms of depression in the last two weeks, from 0 to 27. It is not a diagnosis."),
+  ],
   ["2276-4", /^(ferritin)$/i, t("Ferritin shows how much iron the body has in store.")],
   [
     "85354-9 55284-4 8480-6 8462-4",
@@ -114,7 +169,7 @@ const TESTS = [
 export function explanationOf({ name, codes = [] }) {
   const own = codes.filter(({ system }) => system === LOINC).map(({ code }) => code);
   const found = TESTS.find(([known, names]) =>
-    own.length ? known.split(" ").some((code) => own.includes(code)) : names.test(name),
+    own.length ? known.split(" ").some((code) => own.includes(code)) : names.test(name.replace(/ (level|lvl)$/i, "")),
   );
   return found?.[2];
 }

@@ -1,28 +1,31 @@
 // Lists of medicines, allergies and conditions. What was recorded several times has one row, and what holds for many rows is said once.
 
 import { h } from "../dom.js";
-import { rows } from "../parts.js";
+import { faint, onDemand, rows } from "../parts.js";
 import { t } from "../texts.js";
 import { detailsOf } from "./details.js";
 import { entryRow } from "./entry.js";
-import { shownName } from "./names.js";
-import { lacksStatus } from "./tags.js";
+import { isUnnamed, shownName } from "./names.js";
+import { isOldOrder, lacksStatus } from "./tags.js";
 
 /** @import { View } from "./entry.js" */
 /** @import { Entry } from "./model.js" */
 
 /** More rows than this without a status get a heading instead of a tag each. */
 const TAGGED_ROWS_MAX = 2;
-/** The chart's name for an entry that has none, in English and German. */
-const UNNAMED = /^Unnamed | ohne (Namen|Bezeichnung)/;
+/** What fits in the columns of a clinician's summary. The medicines have the wide one. */
+const LINE_CHARS = 24;
+const WIDE_LINE_CHARS = 34;
+const SMALL_LINE_CHARS = 40;
+const TAG_CHARS = 12;
 
 /** Entries share a row only if the one that leads can hide nothing that the others would warn of. @param {View} view @param {Entry} entry */
 function repeatKey({ health }, entry) {
-  if (!/^(Condition|AllergyIntolerance|Medication(Request|Statement))$/.test(entry.type) || UNNAMED.test(entry.name))
+  if (!/^(Condition|AllergyIntolerance|Medication(Request|Statement))$/.test(entry.type) || isUnnamed(entry))
     return entry;
   const isCondition = entry.type === "Condition";
   const distinguishing = detailsOf(entry).main.filter(
-    ({ key = "" }) => !["onset", "ended"].includes(key) && !(isCondition && key === "note"),
+    ({ key = "" }) => !["onset", "ended"].includes(key) && !(isCondition && ["note", "severity"].includes(key)),
   );
   return JSON.stringify([
     entry.type.replace(/Request|Statement/, ""),
@@ -30,42 +33,110 @@ function repeatKey({ health }, entry) {
     lacksStatus(entry) || entry.statusCode === "active" ? "" : entry.status,
     entry.isConfirmed ? undefined : entry.certainty,
     [entry.shortDose, entry.differingDoses, entry.shortReactions ?? entry.reactions, distinguishing],
-    [entry.isHighRisk, entry.isUrgent, entry.isProposal, Boolean(entry.conflicts), entry.flaws],
+    [entry.isHighRisk, entry.isUrgent, entry.isProposal, Boolean(entry.conflicts), entry.flaws, entry.mayHaveRunOut],
     isCondition || entry.remarks,
     entry.sources.some((source) => source.role === "practitioner"),
     entry.sources.every((source) => health?.byId.get(source.record)?.hidden),
   ]);
 }
 
-/** An entry with a status leads its repeats. @param {View} view @param {Entry[]} entries */
-const repeatsIn = (view, entries) =>
-  Array.from(Map.groupBy(entries, (entry) => repeatKey(view, entry)).values(), (same) =>
-    same.toSorted((one, other) => Number(lacksStatus(one)) - Number(lacksStatus(other))),
-  );
+/** An entry with a status leads its repeats, and then one with a severity. @param {View} view @param {Entry[]} entries */
+function repeatsIn(view, entries) {
+  /** @type {Entry[][]} */
+  const groups = [];
+  for (const same of Map.groupBy(entries, (entry) => repeatKey(view, entry)).values()) {
+    const bySeverity = Map.groupBy(same, severityOf);
+    const isOneSeverity = bySeverity.size - Number(bySeverity.has("")) <= 1;
+    groups.push(...(isOneSeverity ? [same] : bySeverity.values()));
+  }
+  const rank = (/** @type {Entry} */ entry) => 2 * Number(lacksStatus(entry)) + Number(!severityOf(entry));
+  return groups.map((same) => same.toSorted((one, other) => rank(one) - rank(other)));
+}
+
+/** @param {Entry} entry */
+const severityOf = ({ details }) => details?.find((detail) => detail.key === "severity")?.text ?? "";
 
 /** @param {View} view @param {Entry[][]} groups @param {string} none @param {number} [atOnce] */
 const groupRows = (view, groups, none, atOnce) =>
   rows(groups, ([first, ...repeats]) => entryRow(view, first, repeats), none, atOnce);
 
-/** @param {View} view @param {Entry[]} entries */
-export const pagedList = (view, entries) => groupRows(view, repeatsIn(view, entries), "");
-
-/** A list that is never cut short. @param {View} view @param {Entry[]} entries */
-export function wholeList(view, entries, none = "") {
-  const groups = repeatsIn(view, entries);
-  const unsure = groups.filter(([first]) => lacksStatus(first));
-  const known = groups.filter(([first]) => !lacksStatus(first));
-  // Allergies keep their order, which puts the most dangerous first.
-  const keepsTags = known.length > 0 && (unsure.length <= TAGGED_ROWS_MAX || entries[0].type === "AllergyIntolerance");
-  if (!unsure.length || keepsTags || view.isStatusExplained) return groupRows(view, groups, none, groups.length);
-  return h(
-    "div",
-    {},
-    known.length > 0 && groupRows(view, known, "", known.length),
-    listNote(t("The hospital's records do not say whether the following still apply.")),
-    groupRows({ ...view, isStatusExplained: true }, unsure, "", unsure.length),
-  );
+/** An entry that only says that nothing is known is no finding, so it gets no row. @param {Entry[]} entries @param {(findings: Entry[]) => HTMLElement} list */
+function withPlaceholders(entries, list) {
+  const names = new Set(entries.filter((entry) => entry.isPlaceholder).map(shownName));
+  const findings = list(entries.filter((entry) => !entry.isPlaceholder));
+  if (!names.size) return findings;
+  const note = t("One source has no information on this. It says: “{words}”.", { words: [...names].join("; ") });
+  return h("div", {}, findings, listNote(note));
 }
+
+/** @param {View} view @param {Entry[]} entries */
+export const pagedList = (view, entries) =>
+  withPlaceholders(entries, (findings) => groupRows(view, repeatsIn(view, findings), ""));
+
+/** Rows that do not fit in `linesMax` are named in a fold, unless they warn of something. @param {View} view @param {Entry[]} entries */
+export const wholeList = (view, entries, none = "", linesMax = Number.POSITIVE_INFINITY) =>
+  withPlaceholders(entries, (findings) => {
+    const groups = repeatsIn(view, findings);
+    if (!groups.length) return faint(none);
+    const noteOf = notesFor(view, groups);
+    const ordered = groups.toSorted((one, other) => Number(!!noteOf(one)) - Number(!!noteOf(other)));
+    const rest = overflowOf(ordered, linesMax);
+    const shown = ordered.filter((group) => !rest.includes(group));
+    const names = [...new Set(rest.map(([first]) => shownName(first)))].join("; ");
+    const title = h("span", {}, h("strong", {}, t("{count} more", { count: rest.length })), `: ${names}`);
+    return h(
+      "div",
+      {},
+      notedRows(view, shown, noteOf),
+      rest.length > 0 && onDemand(title, () => notedRows(view, rest, noteOf), "further-rows"),
+    );
+  });
+
+/** One row is shorter than a fold that names it. @param {Entry[][]} groups @param {number} linesMax */
+function overflowOf(groups, linesMax) {
+  const rest = [];
+  let lines = 0;
+  for (const group of groups) {
+    const [entry] = group;
+    lines += linesOf(entry);
+    if (lines > linesMax && !entry.isHighRisk && !entry.conflicts) rest.push(group);
+  }
+  return rest.length > 1 ? rest : [];
+}
+
+/** An estimate of a compact row's height, with its spacing. @param {Entry} entry */
+function linesOf(entry) {
+  const isMedicine = entry.type.startsWith("Medication");
+  const isTagged = entry.oldYear || entry.isHighRisk || (entry.certainty && !entry.isConfirmed);
+  const hasNote = entry.type !== "Condition" && entry.details?.some(({ key }) => key === "note");
+  const name = shownName(entry).length + (isTagged ? TAG_CHARS : 0);
+  const texts = [...(entry.shortDose ?? entry.shortReactions ?? []), ...(entry.remarks ?? [])];
+  let lines = 0.6 + Math.ceil(name / (isMedicine ? WIDE_LINE_CHARS : LINE_CHARS)) + Number(!!hasNote);
+  for (const text of texts) lines += text.length > SMALL_LINE_CHARS ? 2 : 1;
+  return lines;
+}
+
+/** Returns what is said above a row and its like, if anything. @param {View} view @param {Entry[][]} groups */
+function notesFor(view, groups) {
+  const unsure = groups.filter(([first]) => lacksStatus(first));
+  // Allergies keep their order, which puts the most dangerous first.
+  const keepsTags =
+    unsure.length < groups.length && (unsure.length <= TAGGED_ROWS_MAX || groups[0][0].type === "AllergyIntolerance");
+  return (/** @type {Entry[]} */ group) => {
+    if (view.isStatusExplained) return "";
+    if (lacksStatus(group[0]) && !keepsTags)
+      return t("The hospital's records do not say whether the following still apply.");
+    const isOld = group.every(isOldOrder);
+    return isOld ? t("These are over two years old. They were never closed, but may no longer be in use.") : "";
+  };
+}
+
+/** @param {View} view @param {Entry[][]} groups @param {(group: Entry[]) => string} noteOf */
+const notedRows = (view, groups, noteOf) =>
+  Array.from(Map.groupBy(groups, noteOf), ([note, some]) => {
+    const isStatusExplained = view.isStatusExplained || (!!note && some.every(([first]) => lacksStatus(first)));
+    return [note && listNote(note), groupRows({ ...view, isStatusExplained }, some, "", some.length)];
+  });
 
 /** What holds for all rows below it. @param {string} text */
 export const listNote = (text) => h("p", { class: "list-note" }, text);

@@ -55,23 +55,11 @@ export async function healthOf(me, patient, purpose = me.purpose, onListed = und
       ? last.chart
       : await snapshotOr(me, from, () => modelOf(loaded), snapshot);
   ownChart.set(me, { from, chart });
-  return withReferrals(healthFrom(loaded, chart));
+  return healthFrom(loaded, chart);
 }
-
-/** A referral's letter always says "active". Its real state is on the ledger. @param {Health} health */
-const withReferrals = async (health) =>
-  health.chart.other.some((entry) => entry.type === "ServiceRequest")
-    ? (await import("../requests/referral-entries.js")).withReferralStates(health)
-    : health;
 
 /** The chart as it would be with only some of its records. @param {Health} health @param {(record: Listed) => boolean} isKept */
-export async function healthWith(health, isKept) {
-  const part = await built({ ...health, records: health.records.filter(isKept) });
-  // Nothing caches this chart, and the model knows its entries by identity, so they are changed in place.
-  const { other } = (await withReferrals(part)).chart;
-  for (const [index, entry] of part.chart.other.entries()) Object.assign(entry, other[index]);
-  return part;
-}
+export const healthWith = (health, isKept) => built({ ...health, records: health.records.filter(isKept) });
 
 /** The chart of some of a patient's records. @param {Session} me @param {string} patient @param {Listed[]} records with their titles */
 export const healthIn = async (me, patient, records) =>
@@ -148,10 +136,7 @@ async function healthOfOther(me, patient, purpose, onListed) {
   onListed?.(wanted);
   const [contents, build] = await opening;
   const reading = { me, patient, purpose, records, contents };
-  const health = healthFrom(reading, await build(reading));
-  // The checks of a new order need the chart object that the model built, and nothing caches this one.
-  health.chart.other = (await withReferrals(health)).chart.other;
-  return health;
+  return healthFrom(reading, await build(reading));
 }
 
 /** A health credential only repeats another record. @param {Listed} record */
@@ -196,11 +181,15 @@ async function prepareModel({ me, patient, purpose }, wanted) {
   };
 }
 
-/** @param {Reading} reading @param {Chart} chart @returns {Health} */
-function healthFrom({ me, patient, purpose, records, contents }, chart) {
+/** @param {Reading} reading @param {Chart} chart @returns {Promise<Health>} */
+async function healthFrom({ me, patient, purpose, records, contents }, chart) {
   const [byId, clinical] = [new Map(records.map((it) => [it.id, it])), records.filter(belongsToChart)];
   const notFhir = new Set(chart.missing.filter((it) => it.reason === "notFhir").map((it) => it.record));
   const unstructured = clinical.filter((it) => isMediaFile(it) || notFhir.has(it.id));
   const overLimit = clinical.filter((it) => !isMediaFile(it) && !contents.has(it.id)).length;
-  return { me, patient, purpose, chart, records, byId, contents, unstructured, overLimit };
+  const health = { me, patient, purpose, chart, records, byId, contents, unstructured, overLimit };
+  // A referral's letter always says "active". Its real state is on the ledger.
+  if (chart.other.some((entry) => entry.type === "ServiceRequest"))
+    await (await import("../requests/referral-entries.js")).applyReferralStates(health);
+  return health;
 }

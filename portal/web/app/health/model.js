@@ -13,7 +13,7 @@ import {
 } from "../sdk/care.js";
 import { kinOf } from "./contacts.js";
 import { writtenBounds } from "./plain.js";
-import { hasEndedElsewhere } from "./run-out.js";
+import { linkCourses } from "./run-out.js";
 import { allEntries, entryFinder, mayApply } from "./topics.js";
 import { hasOnlyCode, measurementTraits, traitsOf } from "./traits.js";
 
@@ -43,10 +43,8 @@ export async function chartFrom(input, names) {
     }
   }
   for (const entry of medicationGroups(chart).supplied) Object.assign(entry, { isSupply: true });
-  const ended = chart.medications.filter((entry) => entry.course?.end);
-  for (const order of chart.medications.filter(mayApply))
-    order.hasRunOut ||= hasEndedElsewhere(order, ended, Date.now());
   markConflicts(chart);
+  linkCourses(chart.medications, Date.now());
   chart.kin = kinOf(chart);
   return chart;
 }

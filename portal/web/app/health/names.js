@@ -16,11 +16,21 @@ const NAMELESS = [
   [/^Encounter/, t("Visit")],
 ];
 
+/** The chart's name for an entry that has none, in English and German. @param {Pick<Entry, "name">} entry */
+export const isUnnamed = ({ name }) => /^Unnamed | ohne (Namen|Bezeichnung)/.test(name);
+
 /** @param {Pick<Entry, "type" | "name" | "hasOnlyCode">} entry */
 export function shownName({ type, name, hasOnlyCode }) {
   if (hasOnlyCode) return NAMELESS.find(([types]) => types.test(type))?.[1] ?? t("Entry without a name");
   const plain = withoutSemanticTags(name);
+  if (type.startsWith("Medication")) return productName(plain);
   return type === "AllergyIntolerance" ? withoutRepeatedParts(plain) : plain;
+}
+
+/** Oracle Health wraps a product in its ingredient or a template's name, as in "atenolol (atenolol 25 mg tablet)". @param {string} name @returns {string} */
+function productName(name) {
+  const inner = /^template non-formulary \(medication\) \((.+)\)$/i.exec(name)?.[1];
+  return inner ? productName(inner) : (/^(.{3,80}?) \((\1 [^()]+)\)$/i.exec(name)?.[2] ?? name);
 }
 
 /** The chart names an allergy by its code and its substances, as in "Peanut allergy, Peanut". @param {string} name */

@@ -29,7 +29,7 @@ const HOURS = { s: 1 / 3600, min: 1 / 60, h: 1, d: 24, wk: 168, mo: 720, a: 8760
 /** @type {[RegExp, string][]} */
 const TIME_UNITS = [
   [/^(h|hrs?|hours?|hourly|stunden?)$/, "h"],
-  [/^(d|days?|daily|dag|tag|tage|tagen|täglich|tgl)$/, "d"],
+  [/^(d|days?|daily|dag|dagen|días?|dias?|jours?|giorni|tag|tage|tagen|täglich|tgl)$/, "d"],
   [/^(wk|weeks?|weekly|wochen?|wöchentlich)$/, "wk"],
   [/^(mo|months?|monthly|monate?|monatlich)$/, "mo"],
 ];
@@ -56,6 +56,10 @@ export function amountOf(value, unit) {
   return milligrams ? { value: Number((value * milligrams).toPrecision(9)), measure: "mg" } : { value, measure };
 }
 
+/** @param {Amount} amount @param {Amount[]} all */
+export const isAmong = (amount, all) =>
+  all.some((other) => other.value === amount.value && other.measure === amount.measure);
+
 /** Times, dates, ranges and strengths such as `5 mg/mL` are no amounts. @param {string} text @returns {Amount[]} */
 export function amountsIn(text) {
   const found = normal(text).matchAll(
@@ -76,6 +80,7 @@ export function hoursIn(count, unit) {
 const FREQUENCIES = [
   [/\b(?:every other|on alternate) days?\b|\bqod\b/g, () => 48],
   [/\b(?:every|alle|q) ?(\d+) (\p{L}+)/gu, ([, count, unit]) => hoursIn(Number(count), unit)],
+  [/\bevery hour\b/g, () => 1],
   [/\b(\d+)[ -]hourly\b/g, ([, count]) => Number(count)],
   [
     /(?<!(?:up to|\d to|\d or|\d-|\d -) ?)\b(once|twice|einmal|zweimal|dreimal|\d+)(?: (?:times?|x|mal|maal))? (?:a |per |every |each |pro |am )?(\p{L}+)/gu,
@@ -115,15 +120,38 @@ export function intervalsIn(text) {
 /** @param {string} text */
 export const saysAsNeeded = (text) => /\b((as|when|if) (needed|required|necessary)|prn|bei bedarf)\b/i.test(text);
 
-/** The hours of "for 5 days". Nothing if the text goes on to another step, a repeat or an open end. @param {string} text */
+const NEXT_STEP = /\b(?:then|followed by|dann|danach|daarna)\b/i;
+const GOES_ON =
+  /\b(after(wards)?|thereafter|repeat\w*|cycles?|continu\w+|ongoing|before|off|break|review|monthly|hold|withhold|least|(each|every|per|a) (month|\d+ (days|weeks|months))|pause|zyklus)\b/;
+
+/** Whether the text has a repeat, a pause or an open end. @param {string} text */
+const goesOn = (text) => GOES_ON.test(normal(text).replace(/\b(after|before) (food|meals?)\b/g, ""));
+
+/** The hours of "for 5 days", over all steps. Nothing if a step has no length. @param {string} text */
 export function courseHoursIn(text) {
-  const said = normal(text);
-  const goesOn =
-    /\b(then|after(wards)?|followed|repeat\w*|cycles?|continu\w+|ongoing|until|before|off|break|review|monthly|(each|every|per|a) (month|\d+ (days|weeks|months))|dann|danach|pause|zyklus)\b/;
-  const found = Array.from(said.matchAll(/\b(?:for|für|x) ?(\d+) (\p{L}+)/gu));
-  if (found.length !== 1 || goesOn.test(said.replace(/\b(after|before) (food|meals?)\b/g, ""))) return undefined;
-  const hours = hoursIn(Number(found[0][1]), found[0][2]);
-  return hours && hours >= 24 ? hours : undefined;
+  if (goesOn(text) || /\buntil\b/i.test(text)) return undefined;
+  let total = 0;
+  for (const step of normal(text).split(NEXT_STEP)) {
+    const found = step.matchAll(/\b(?:for|für|gedurende|durante|pendant|x) ?(\d+) (\p{L}+)/gu);
+    const hours = Array.from(found, ([, count, unit]) => hoursIn(Number(count), unit) ?? 0);
+    if (!hours.length || hours.some((length) => length < 24)) return undefined;
+    for (const length of hours) total += length;
+  }
+  return total;
+}
+
+/** The time of "until 5/27/2020" in the last step, or NaN. Where day and month could be either way round, the later date counts. @param {string} text */
+export function lastDayIn(text) {
+  const lastStep = text.split(NEXT_STEP).at(-1) ?? "";
+  const found = /\b(?:until|bis|tot|end:) (?:\p{L}{2,3} )?(\d{1,4})[-./](\d\d?)[-./](\d{1,4})(?!\d)/iu.exec(lastStep);
+  if (!found || goesOn(text) || /\b(not|nicht|niet|stop\w*)\b/i.test(text)) return Number.NaN;
+  const [first, second, third] = found.slice(1).map(Number);
+  if (first > 1900) return Date.UTC(first, second - 1, third);
+  const readings = [
+    second <= 12 && Date.UTC(third, second - 1, first),
+    first <= 12 && Date.UTC(third, first - 1, second),
+  ];
+  return (third > 1900 && Math.max(...readings.map(Number))) || Number.NaN;
 }
 
 /** Whether all words and numbers of `part` are in the text, in that order. @param {string} text @param {string} part */

@@ -39,8 +39,12 @@ export function plotsOf(series) {
     .map((all) => plotOf(isPressure(all[0]) ? series.name : all[0].measured.name, all, dated[0]));
 }
 
-/** @param {Sample} sample */
-const partOf = ({ measured, entry }) => (measured === entry ? "" : (measured.codes?.[0]?.code ?? measured.name));
+/** Sources code the two pressures differently. @param {Sample} sample */
+function partOf({ measured, entry }) {
+  if (measured === entry) return "";
+  const pressure = pressuresOf(entry).indexOf(/** @type {Component} */ (measured));
+  return pressure >= 0 ? `pressure ${pressure}` : (measured.codes?.[0]?.code ?? measured.name);
+}
 
 /** @param {Sample[]} samples @param {(sample: Sample) => string} keyOf */
 const groupsOf = (samples, keyOf) => [...grouped(samples, keyOf).values()];
@@ -53,7 +57,7 @@ function plotOf(label, samples, { entry, at }) {
   return {
     label,
     newest: { at, day: writtenDay(dateOf(entry)), text: value || t("no value"), isDrawn: own.entry === entry },
-    lines: groupsOf(samples, (it) => JSON.stringify([partOf(it), quantityOf(it)?.unit])).map(lineOf),
+    lines: groupsOf(samples, (it) => JSON.stringify([partOf(it), plainUnits(quantityOf(it)?.unit ?? "")])).map(lineOf),
     entries: samples.map((it) => it.entry),
   };
 }

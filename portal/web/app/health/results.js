@@ -4,7 +4,7 @@ import { grouped } from "../../../../sdk/javascript/src/health/chart.js";
 import { h } from "../dom.js";
 import { card, rows } from "../parts.js";
 import { t, writtenDay } from "../texts.js";
-import { withPairedPressures } from "./pressures.js";
+import { shownTests } from "./pressures.js";
 import { seriesName, seriesRow } from "./series.js";
 import { resultsOf } from "./topics.js";
 import { dateOf } from "./values.js";
@@ -24,9 +24,6 @@ const BODY_SIZE =
 export const isCritical = ({ latest }) =>
   latest.some((it) => it.critical || it.components?.some((part) => part.critical));
 
-/** @param {Series} series */
-export const isReport = ({ latest }) => latest[0].type === "DiagnosticReport";
-
 /** What a patient has told somebody, such as whether they smoke. @param {Series} series */
 export const isAnswer = ({ latest }) => latest[0].isAnswer;
 
@@ -45,12 +42,6 @@ export const byUrgency = (all) =>
 /** @param {Series} series */
 const isBodySize = ({ name, latest: [{ codes = [] }] }) =>
   [name, ...codes.map(({ code }) => code)].some((text) => BODY_SIZE.test(text));
-
-/** The chart's tests as pages show them. A hospital may file a blood pressure under either heading. @param {Chart} chart */
-const shownTests = ({ results, vitalSigns }) => ({
-  results: withPairedPressures(results),
-  vitalSigns: withPairedPressures(vitalSigns),
-});
 
 /** For a summary: what is critical, then the laboratory's results, vital signs, body sizes, and answers to questions. @param {Chart} chart */
 export function leadingResults(chart) {

@@ -24,7 +24,7 @@ const TRENDS = { rising: t("Higher than before"), falling: t("Lower than before"
 export function seriesRow(view, series, day) {
   const [plots, results] = [plotsOf(series), resultsOf(series)];
   const isReport = results[0].type === "DiagnosticReport";
-  const latest = withoutCopies(series.latest);
+  const latest = withoutCopies(view, series.latest);
   const explanation = view.health.me.role === "patient" && explanationOf(results[0]);
   const originsDiffer = new Set(latest.map((entry) => originOf(view, entry))).size > 1;
   const latestDay = writtenDay(dateOf(latest[0]));
@@ -45,6 +45,7 @@ export function seriesRow(view, series, day) {
       "span",
       { class: series.latest.some(hasLongText) ? "result-values long" : "result-values" },
       latest.map((it) => latestValue(view, it, originsDiffer)),
+      latest.length > 1 && !originsDiffer && h("small", {}, t("These were recorded for the same time.")),
     ),
     !view.isCompact && plots.length > 0 && sparkline(plots[0]),
   ];
@@ -70,11 +71,13 @@ export function seriesRow(view, series, day) {
 export const seriesName = ({ name, latest: [entry] }) =>
   shownName({ ...entry, name, hasOnlyCode: entry.hasOnlyCode && isOnlyCode(name) });
 
-/** A result that was sent twice shows once. The table lists both. @param {Entry[]} entries */
-function withoutCopies(entries) {
-  const byContent = Map.groupBy(entries, ({ sources, details, ...rest }) =>
-    JSON.stringify([rest, sources[0].organisation, sources[0].role, details?.filter((detail) => !detail.technical)]),
-  );
+/** Results that would read the same show once. The table lists all. @param {ChartView} view @param {Entry[]} entries */
+function withoutCopies(view, entries) {
+  const byContent = Map.groupBy(entries, (entry) => {
+    const { value, flag, rangeLines, status, components, remarks, attachments } = entry;
+    const shown = [value, flag, rangeLines, status, components, remarks, attachments?.length, detailsOf(entry).main];
+    return JSON.stringify([originOf(view, entry), shown]);
+  });
   return Array.from(byContent.values(), ([first]) => first);
 }
 
@@ -105,11 +108,8 @@ function originOf({ health }, entry) {
 
 /** A site, a specimen or a comment can change what a value means, so they are shown with it. @param {ChartView} view @param {Entry} entry @param {boolean} showsOrigin */
 function latestValue(view, entry, showsOrigin) {
-  const isEmpty =
-    entry.type === "Observation" &&
-    !entry.value &&
-    !entry.components &&
-    !entry.details?.some((it) => it.key === "includes");
+  const hasContent = entry.details?.some(({ key = "" }) => ["includes", "conclusion code", "text"].includes(key));
+  const isEmpty = !entry.value && !entry.components && !entry.attachments && !hasContent;
   return h(
     "span",
     { class: "reading" },

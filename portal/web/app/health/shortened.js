@@ -6,6 +6,7 @@ import { targetOf } from "../sdk/care.js";
 import { t, writtenDay } from "../texts.js";
 import { said } from "../words.js";
 import { nameOf } from "./contacts.js";
+import { mentions } from "./phrases.js";
 import { isOnlyCode, withoutSemanticTags } from "./plain.js";
 
 /** @import { Entry, Fhir } from "../sdk/care.js" */
@@ -13,9 +14,20 @@ import { isOnlyCode, withoutSemanticTags } from "./plain.js";
 
 const SEVERITIES = { mild: t("mild"), moderate: t("moderate"), severe: t("severe") };
 /** Their values are concepts or notes, which other systems load with synonyms and extensions. */
-const SHORTENED_KEYS = ["note", "reason", "severity", "site", "stage", "method", "outcome", "status reason"];
+const SHORTENED_KEYS = [
+  "note",
+  "reason",
+  "severity",
+  "site",
+  "stage",
+  "method",
+  "outcome",
+  "status reason",
+  "conclusion code",
+];
 /** A synonym that names a side says more than the name does. */
 const SIDE = /\b(left|right|bilateral|both|link[se]\w?|recht[se]\w?|beid\w+)\b/i;
+const QUALIFIES = /\b(not?|non|never|without|ex|former|weak\w*|possibl\w+|probabl\w+|nicht|kein\w*)\b|[\d+]/i;
 
 /** Empty if there is only a code, and the chart has no name for it anywhere. @param {Fhir} concept @param {Words} words */
 function conceptText(concept, words) {
@@ -64,7 +76,11 @@ const readableCode = (concept) =>
 export function shortValue(part, words) {
   const concept = part?.valueCodeableConcept;
   if (!concept?.coding || !texts(concept, "coding.code").length) return undefined;
-  const text = nameOf(concept) ? words.value(concept) : conceptText(concept, words) || readableCode(concept);
+  const name = nameOf(concept);
+  // A synonym is left out only if it cannot say something else.
+  const isRepeat = (/** @type {string} */ display) => mentions(display, name) && !QUALIFIES.test(display);
+  const isPlain = !concept.extension && texts(concept, "coding.display").every(isRepeat);
+  const text = name ? words.value(isPlain ? name : concept) : conceptText(concept, words) || readableCode(concept);
   return withoutSemanticTags(text) || t("Only a code was sent");
 }
 

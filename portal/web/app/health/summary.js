@@ -6,9 +6,8 @@ import { t } from "../texts.js";
 import { listNote, wholeList } from "./lists.js";
 import { shownName } from "./names.js";
 import { alerts, missing, sources, unstructured } from "./notices.js";
-import { isCritical, isReport, leadingResults } from "./results.js";
+import { isCritical, leadingResults } from "./results.js";
 import { seriesRow } from "./series.js";
-import { hasPassed } from "./tags.js";
 import { currentOf, medicationsOf, TOPICS } from "./topics.js";
 
 /** @import { Child } from "../dom.js" */
@@ -17,22 +16,24 @@ import { currentOf, medicationsOf, TOPICS } from "./topics.js";
 /** @import { ChartView } from "./results.js" */
 
 const RECENT_RESULTS = 6;
+/** With this many lines each, the lists fit on a clinician's screen of 1440 by 900 pixels. */
+const LINES_ON_ONE_SCREEN = { allergies: 10, medications: 26.5, older: 3, conditions: 14 };
 
-/** The medicines that may be taken today, apart from those that ran out long ago. @param {ChartView} view */
-export function medicineLists(view) {
+/** The medicines that may be taken today, apart from those that ran out long ago. @param {ChartView} view @param {Partial<typeof LINES_ON_ONE_SCREEN>} [most] */
+export function medicineLists(view, most = {}) {
   const { current } = medicationsOf(view.health.chart);
   // A medicine that an alert is about stays where the alert sends its reader.
   const isOld = (/** @type {Entry} */ entry) => entry.hasRunOut && !entry.conflicts;
   const old = current.filter(isOld);
   const recent = current
     .filter((entry) => !isOld(entry))
-    .sort((one, other) => Number(hasPassed(one.validUntil)) - Number(hasPassed(other.validUntil)));
+    .sort((one, other) => Number(one.mayHaveRunOut) - Number(other.mayHaveRunOut));
   const none = old.length
     ? t("Only older prescriptions are recorded.")
     : t("No current medication is in the available records.");
   return {
-    current: wholeList(view, recent, none),
-    old: old.length > 0 && wholeList({ ...view, isStatusExplained: true }, old),
+    current: wholeList(view, recent, none, most.medications),
+    old: old.length > 0 && wholeList({ ...view, isStatusExplained: true }, old, "", most.older),
   };
 }
 
@@ -47,7 +48,10 @@ export function summary(full, base) {
     panel({ ...TOPICS[name], more: base && link(`${base}/${name}`, t("Show all")) }, ...content);
   const optional = (/** @type {IconName} */ icon, /** @type {string} */ title, /** @type {Entry[]} */ entries) =>
     entries.length > 0 && panel({ icon, title }, wholeList(view, entries));
-  const medicines = medicineLists(view);
+  // In an emergency no row is folded away.
+  const isOneScreen = view.isCompact && health.me.role === "practitioner" && health.purpose !== "ETREAT";
+  const most = isOneScreen ? LINES_ON_ONE_SCREEN : undefined;
+  const medicines = medicineLists(view, most);
   const { current, forbidden, past, supplied } = medicationsOf(chart);
   const listed = new Set(current.map((entry) => entry.name));
   const inactive = chart.allergies.filter((it) => it.phase === "past");
@@ -55,7 +59,7 @@ export function summary(full, base) {
     optional("alert", t("Warnings"), [...currentOf(chart.flags), ...forbidden]),
     topic(
       "allergies",
-      wholeList(view, currentOf(chart.allergies), noAllergies()),
+      wholeList(view, currentOf(chart.allergies), noAllergies(), most?.allergies),
       mention(t("Inactive allergies"), inactive),
     ),
     optional("file", t("Advance directives"), chart.directives),
@@ -72,21 +76,28 @@ export function summary(full, base) {
       ),
       mention(t("Dispensed or given"), supplied),
     ),
-    topic(
-      "conditions",
-      wholeList(view, currentOf(chart.problems), t("No current condition is in the available records.")),
-      mention(
-        t("Diagnosed at past visits"),
-        chart.problems.filter((it) => it.isVisitDiagnosis && it.phase === "past" && !it.status),
-      ),
-    ),
   ];
+  const conditions = topic(
+    "conditions",
+    wholeList(
+      view,
+      currentOf(chart.problems),
+      t("No current condition is in the available records."),
+      most?.conditions,
+    ),
+    mention(
+      t("Diagnosed at past visits"),
+      chart.problems.filter((it) => it.isVisitDiagnosis && it.phase === "past" && !it.status),
+    ),
+  );
+  (isOneScreen ? first : second).push(conditions);
   const third = [
     topic("results", recentResults(view, base ? RECENT_RESULTS : Number.POSITIVE_INFINITY)),
     optional("pulse", t("Implants and devices"), currentOf(chart.devices)),
   ];
   const parts = [first, second, third].map((it) => h("div", { class: "stack" }, it));
-  const columns = h("div", { class: base ? "summary compact" : "summary" }, h("div", {}, parts));
+  const classes = ["summary", base && "compact", isOneScreen && "one-screen"].filter(Boolean).join(" ");
+  const columns = h("div", { class: classes }, h("div", {}, parts));
   return [alerts(health), missing(health), columns, unstructured(health), sources(health)];
 }
 
@@ -97,7 +108,9 @@ const mention = (label, entries) =>
 /** Critical results are listed however many there are. @param {ChartView} view @param {number} most */
 function recentResults(view, most) {
   const all = leadingResults(view.health.chart);
-  const valued = all.filter((it) => !isReport(it) || isCritical(it) || it.latest[0].value);
+  const valued = all.filter(
+    (it) => isCritical(it) || it.latest.some((entry) => entry.value || entry.flag || entry.components),
+  );
   const shown = (valued.length ? valued : all).filter((it, at) => at < most || isCritical(it));
   return [
     rows(shown, (it) => seriesRow(view, it), all.length ? "" : t("No results are recorded."), shown.length),

@@ -7,9 +7,12 @@ import { mayApply } from "./topics.js";
 /** @import { View } from "./entry.js" */
 /** @import { Component, Entry } from "./model.js" */
 
-/** Statuses that tell a reader nothing new. For a medication, "completed" means that it has ended. */
 const ROUTINE_STATUSES = ["active", "current", "final", "finished", "completed"];
 const CAN_END = /^(Medication|Condition|Allergy|CarePlan|ServiceRequest)/;
+
+/** Whether its status tells a reader nothing new. For a medication, "completed" means that it has ended. @param {Entry} entry */
+export const hasRoutineStatus = ({ type, statusCode }) =>
+  ROUTINE_STATUSES.includes(statusCode) && !(statusCode === "completed" && type.startsWith("Medication"));
 
 /** A year or a month has passed only when it is over. @param {unknown} end */
 export const hasPassed = (end) => typeof end === "string" && end < isoDay(Date.now() / 1000).slice(0, end.length);
@@ -18,7 +21,7 @@ export const hasPassed = (end) => typeof end === "string" && end < isoDay(Date.n
 export const tagsOf = ({ health, isStatusExplained }, entry) => [
   !(isStatusExplained && lacksStatus(entry)) && statusTag(entry),
   entry.danger && tag(entry.danger === "high" ? t("Very high") : t("Very low"), "danger"),
-  entry.certainty && !entry.isConfirmed && tag(entry.certainty, "warn"),
+  entry.certainty && !entry.isConfirmed && !entry.isPlaceholder && tag(entry.certainty, "warn"),
   ...(mayApply(entry) ? cautions(entry) : []),
   health && entry.sources.every((it) => it.role !== "practitioner") && tag(t("Self-reported"), "plain"),
   health && entry.sources.every((it) => health.byId.get(it.record)?.hidden) && tag(t("Hidden"), "plain"),
@@ -30,8 +33,18 @@ const cautions = (entry) => [
   entry.isHighRisk && tag(t("High risk"), "danger"),
   entry.conflicts && tag(t("Records disagree"), "warn"),
   entry.isProposal && tag(t("Only proposed"), "warn"),
-  hasPassed(entry.validUntil) && tag(t("Prescription has expired"), "warn"),
+  ageTag(entry),
 ];
+
+/** @param {Entry} entry */
+export const isOldOrder = (entry) => !!entry.oldYear && !entry.isDenial && !entry.isProhibition;
+
+/** Why a medicine that nobody has ended may no longer be in use. @param {Entry} entry */
+export function ageTag(entry) {
+  if (hasPassed(entry.validUntil)) return tag(t("Prescription has expired"), "warn");
+  if (entry.mayHaveRunOut && !entry.isProhibition) return tag(t("May have ended"), "warn");
+  return isOldOrder(entry) && tag(t("From {year}", { year: `${entry.oldYear}` }), "plain");
+}
 
 /** Whether the source does not say if it still applies. @param {Entry} entry */
 export const lacksStatus = ({ type, status, statusCode, phase, isDenial }) =>
@@ -47,7 +60,7 @@ function statusTag(entry) {
   if (entry.isProhibition) return tag(entry.status, mayApply(entry) ? "danger" : "plain");
   // An entry that its course, list or document has ended may still be called active. Its remark says why it is past.
   if (canEnd && !mayApply(entry)) return entry.statusCode !== "active" && tag(entry.status, "plain");
-  return !ROUTINE_STATUSES.includes(entry.statusCode) && tag(entry.status, "warn");
+  return !hasRoutineStatus(entry) && tag(entry.status, "warn");
 }
 
 /** A value without a mark looks normal, so one that could not be compared with its range says so. @param {Entry | Component} measured @param {string} [name] of a component */

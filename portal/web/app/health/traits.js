@@ -10,23 +10,34 @@ import { shortDoses } from "./doses.js";
 import { dangerOf } from "./home-readings.js";
 import { isOnlyCode } from "./plain.js";
 import { rangeLines } from "./ranges.js";
-import { hasRunOut } from "./run-out.js";
+import { referralTraits } from "./referral-traits.js";
+import { ageTraits } from "./run-out.js";
 import { shortDetails, shortReactions, shortValue } from "./shortened.js";
 import { visitTraits } from "./visit-traits.js";
 
 /** @import { Entry, Fhir } from "../sdk/care.js" */
 /** @import { Words } from "./doses.js" */
 
-/** The IPS codes for a section without information, and SNOMED CT's "Patient not asked". */
-const NO_INFORMATION = /^(no-[a-z]+-info|1631000175102)$/;
+/** The IPS codes for a section without information, and SNOMED CT's "No information available" and "Patient not asked". */
+const NO_INFORMATION = /^(no-[a-z]+-info|1287211007|1631000175102)$/;
+const SAYS_NO_INFORMATION =
+  /^(not on file|(patient )?not asked|unable to (assess|obtain)|no information( available| about \p{L}+)?|keine (angaben?|informationen?))$/iu;
+/** Many sources give these no category. */
+const ABOUT_LIFE = /\b(smok(ing|er)|tobacco|occupation|employment|drinks per|marital|raucher\w*)\b/i;
 
 /** Whether the entry only says that its source knows nothing. @param {Entry} entry */
-const isPlaceholder = ({ type, codes = [], reactions, dose }) =>
+const isPlaceholder = ({ type, name, codes = [], reactions, dose }) =>
   type !== "Observation" &&
   !reactions &&
   !dose &&
-  codes.length > 0 &&
-  codes.every(({ code }) => NO_INFORMATION.test(code));
+  (codes.length > 0 ? codes.every(({ code }) => NO_INFORMATION.test(code)) : SAYS_NO_INFORMATION.test(name));
+
+/** Whether somebody was asked, and nothing was measured. @param {Entry} entry @param {Fhir} resource */
+function isAnswer({ type, name }, resource) {
+  const categories = texts(resource, "category.coding.code");
+  if (categories.some((code) => /^(social-history|survey|sdoh)$/.test(code))) return true;
+  return type === "Observation" && !categories.includes("laboratory") && ABOUT_LIFE.test(name);
+}
 
 /** @param {Entry} entry @param {Words} words */
 export function traitsOf(entry, words) {
@@ -44,7 +55,7 @@ export function traitsOf(entry, words) {
     isPlaceholder: isPlaceholder(entry),
     isToNonDrug: entry.type === "AllergyIntolerance" && isNonDrug(entry.name),
     isProhibition: isProhibition(entry),
-    isAnswer: texts(resource, "category.coding.code").some((it) => /^(social-history|survey|sdoh)$/.test(it)),
+    isAnswer: isAnswer(entry, resource),
     sections: entry.type === "Composition" ? sectionsOf(resource) : undefined,
     narrative: entry.details?.some((it) => it.key === "text") ? narrativeLayout(resource.text) : undefined,
     shortReactions: entry.reactions && shortReactions(resource, words),
@@ -53,7 +64,9 @@ export function traitsOf(entry, words) {
     danger: isFromHome ? dangerOf(resource) : undefined,
     ...measurementTraits(resource, words),
     ...visitTraits(entry),
+    ...referralTraits(entry),
     ...doseTraits(entry, resource, words),
+    ...ageTraits(entry, resource, Date.now()),
     booking: bookingOf(entry),
     visit: encounterOf(entry),
     isVisitDiagnosis:
@@ -80,6 +93,5 @@ function doseTraits(entry, resource, words) {
     shortDose: doses?.map((dose) => dose.text),
     /** For each step, what the coded fields say against its instruction. */
     differingDoses: doses?.map((dose) => dose.differing),
-    hasRunOut: /^Medication(Request|Statement)$/.test(entry.type) && hasRunOut(entry, resource, Date.now()),
   };
 }

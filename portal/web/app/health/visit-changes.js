@@ -131,7 +131,7 @@ const isOfSameHospital = (entry, visit) =>
   );
 
 /** @param {Entry} first @param {Entry} second */
-const isSameDrug = (first, second) => first.course?.keys.some((key) => second.course?.keys.includes(key));
+export const isSameDrug = (first, second) => first.course?.keys.some((key) => second.course?.keys.includes(key));
 
 /** @param {Medicine} first @param {Medicine} second */
 const mayBeSameDrug = (first, second) =>

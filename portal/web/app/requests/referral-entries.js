@@ -9,17 +9,20 @@ import { labelOf, sentenceOf } from "./words.js";
 /** @import { Entry } from "../health/model.js" */
 /** @import { ReferralTask } from "./referral-task.js" */
 
-/** The given chart is cached, and stays as it is. @param {Health} health @returns {Promise<Health>} */
-export async function withReferralStates(health) {
-  const { me, chart } = health;
+/** The entries as the chart model built them. A patient's chart is cached, and gets the newest states for each page. @type {WeakMap<Entry, Entry>} */
+const asBuilt = new WeakMap();
+
+/** Changes the entries in place, because the model knows them by identity. @param {Health} health */
+export async function applyReferralStates(health) {
   const { tasks } = await referralsOf(health);
-  const corrected = (/** @type {Entry} */ entry) => {
-    if (entry.type !== "ServiceRequest") return entry;
+  for (const entry of health.chart.other.filter(({ type }) => type === "ServiceRequest")) {
     const own = tasks.filter((task) => entry.sources.some(({ record }) => record === task.id));
     const task = own.sort((one, other) => other.at - one.at)[0];
-    return task ? withState(me, entry, task) : entry;
-  };
-  return { ...health, chart: { ...chart, other: chart.other.map(corrected) } };
+    if (!task) continue;
+    const original = asBuilt.get(entry) ?? { ...entry };
+    asBuilt.set(entry, original);
+    Object.assign(entry, withState(health.me, original, task));
+  }
 }
 
 /** @param {Health["me"]} me @param {Entry} entry @param {ReferralTask} task @returns {Entry} */

@@ -30,11 +30,17 @@ import { comparable } from "./match.js";
 const FILE_BYTES_MAX = 8 << 20;
 const MESSAGES_MAX = 1000;
 
+/** "Flu vaccine" and "kidney test" find entries whose names have no such word. @param {Content} content */
+function kindOf({ entry, topic }) {
+  if (/^(Observation|DiagnosticReport)$/.test(entry?.type ?? "")) return `${topic} tests`;
+  return /^(Immunization|Allergy|Medication)/.test(entry?.type ?? "") ? `${topic} ${entry?.type}` : "";
+}
+
 /** @param {Link} link @param {Content} content @returns {Item} */
 const itemOf = (link, content) => ({
   ...link,
   ...content,
-  comparable: comparable([link.title, content.text, ...link.about].join("\n")),
+  comparable: comparable([link.title, content.text, ...link.about, kindOf(content)].join("\n")),
 });
 
 /** Opens nothing that the chart has not opened already. @param {Health} health */

@@ -1,5 +1,7 @@
 // Finds words in texts, whatever their case and accents, and cuts the passage around them.
 
+import { SYNONYMS } from "./synonyms.js";
+
 /** @typedef {{ text: string, isMatch: boolean }} Run */
 
 const WORDS_MAX = 12;
@@ -7,6 +9,8 @@ const CHARACTERS_BEFORE = 50;
 const SNIPPET_CHARACTERS = 180;
 /** "CT" must not find "infection". Longer words are also found inside others, as German compounds need. */
 const SHORT_WORD = /^[a-z0-9]{1,3}$/;
+const WHOLE_SYNONYM_CHARACTERS_MAX = 4;
+const PHRASE_WORDS_MAX = 3;
 
 /** Without case and accents. @param {string} text */
 export const plain = (text) => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
@@ -14,16 +18,47 @@ export const plain = (text) => text.normalize("NFD").replace(/\p{M}/gu, "").toLo
 /** The form in which texts are compared. @param {string} text */
 export const comparable = (text) => plain(text).replaceAll("ß", "ss").replaceAll("ς", "σ").replaceAll("’", "'");
 
-/** One pattern for each word, to be used on comparable text. @param {string} query */
-export function patternsOf(query) {
-  const words = comparable(query)
+/** @param {string} query */
+export const wordsIn = (query) =>
+  comparable(query)
     .split(/\s+/)
     .map((word) => word.replace(/^\p{P}+|\p{P}+$/gu, ""))
-    .filter(Boolean);
-  return [...new Set(words)].slice(0, WORDS_MAX).map((word) => {
-    const escaped = word.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
-    return new RegExp(SHORT_WORD.test(word) ? `(?<![a-z0-9])${escaped}` : escaped, "g");
-  });
+    .filter(Boolean)
+    .slice(0, WORDS_MAX);
+
+/** @param {string} text */
+const escaped = (text) => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+
+/** @param {string} term */
+const whole = (term) => `(?<![a-z0-9])${escaped(term)}(?![a-z0-9])`;
+
+/** @param {string} word */
+const typedSource = (word) => (SHORT_WORD.test(word) ? `(?<![a-z0-9])${escaped(word)}` : escaped(word));
+
+/** "STEMI" must not be found in "systemic". @param {string} term */
+function synonymSource(term) {
+  if (term.startsWith("-")) return escaped(term.slice(1));
+  return term.length > WHOLE_SYNONYM_CHARACTERS_MAX ? `(?<![a-z0-9])${escaped(term)}` : whole(term);
+}
+
+/** @param {string} term which may be a plural */
+const synonymsOf = (term) => SYNONYMS.get(term) ?? (term.length > 3 ? SYNONYMS.get(term.replace(/s$/, "")) : undefined);
+
+/** One pattern for each word, which also finds the synonyms of the word or of its phrase. For comparable text. @param {string} query */
+export function patternsOf(query) {
+  const words = wordsIn(query);
+  /** @type {Set<string>} */
+  const sources = new Set();
+  while (words.length > 0) {
+    let count = Math.min(PHRASE_WORDS_MAX, words.length);
+    while (count > 1 && !synonymsOf(words.slice(0, count).join(" "))) count--;
+    const phrase = words.splice(0, count);
+    const synonyms = (synonymsOf(phrase.join(" ")) ?? []).map(synonymSource);
+    // "Flu" is a word of its own, and not the start of "fluoxetine".
+    const isWhole = (/** @type {string} */ word) => synonyms.length > 0 && SHORT_WORD.test(word);
+    for (const word of phrase) sources.add([...synonyms, isWhole(word) ? whole(word) : typedSource(word)].join("|"));
+  }
+  return Array.from(sources, (source) => new RegExp(source, "g"));
 }
 
 /** @param {string} comparableText @param {RegExp[]} patterns */

@@ -9,7 +9,8 @@ import { readings } from "../health/values.js";
 import { callout, faint, onDemand, rows, tag } from "../parts.js";
 import { t } from "../texts.js";
 import { chartItems, messageItems } from "./items.js";
-import { comparable, hasAll, patternsOf, runsOf, snippetOf } from "./match.js";
+import { comparable, hasAll, patternsOf, runsOf, snippetOf, wordsIn } from "./match.js";
+import { corrected } from "./spelling.js";
 
 /** @import { Health } from "../health/load.js" */
 /** @import { Entry } from "../health/model.js" */
@@ -28,17 +29,41 @@ export function searcher(health) {
     const messages = await opening;
     if (messages.unread) opening = undefined;
     const items = [...ofChart, ...messages.items];
-    const patterns = patternsOf(query);
-    const hits = patterns.length ? items.filter((item) => hasAll(item.comparable, patterns)) : [];
+    const { hits, patterns, instead } = matching(items, query);
     const gaps = gapsIn(health);
     if (messages.unread) gaps.push(t("Messages that could not be searched: {count}", { count: messages.unread }));
     const partial = items.filter((item) => item.isPartial).sort(newestFirst);
     return {
-      status: statusOf(hits.length, gaps.length + partial.length === 0),
-      content: [hitGroups(hits, patterns), unsearched(gaps, partial), scope(health)],
+      status: instead
+        ? t("No match for “{query}”. Matches for “{instead}”: {count}", { query, instead, count: hits.length })
+        : statusOf(hits.length, gaps.length + partial.length === 0),
+      content: [hits.length > 0 ? hitGroups(hits, patterns) : hint(), unsearched(gaps, partial), scope(health)],
     };
   };
 }
+
+/** `instead` is the corrected query, if only that has hits. @param {Item[]} items @param {string} query */
+function matching(items, query) {
+  const find = (/** @type {string} */ text) => {
+    const patterns = patternsOf(text);
+    return { patterns, hits: patterns.length ? items.filter((item) => hasAll(item.comparable, patterns)) : [] };
+  };
+  const asTyped = { ...find(query), instead: "" };
+  if (asTyped.hits.length > 0) return asTyped;
+  const texts = items.map((item) => item.comparable);
+  const instead = corrected(wordsIn(query), texts).join(" ");
+  const found = find(instead);
+  return found.hits.length > 0 ? { ...found, instead } : asTyped;
+}
+
+const hint = () =>
+  h(
+    "p",
+    {},
+    t(
+      "The records may use another word for it. Try fewer words, a medical term or a brand name, or look under its topic.",
+    ),
+  );
 
 /** @param {number} count @param {boolean} isComplete */
 function statusOf(count, isComplete) {
@@ -116,7 +141,7 @@ function unsearched(gaps, partial) {
 function scope({ me, patient }) {
   const sentences = [
     patient !== me.id && t("Only the records that you may open were searched."),
-    t("Only the words that the records use are found, so also try another name or spelling."),
+    t("Common other names are found too, but not all, so the list may be incomplete."),
     t("Bills, bookings, device readings and withdrawn records are not searched."),
   ];
   return faint(h("small", {}, sentences.filter(Boolean).join(" ")));

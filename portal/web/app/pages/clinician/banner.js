@@ -86,7 +86,7 @@ function allergyTags(health) {
   return [
     names.slice(0, ALLERGIES_SHOWN).map((it) => tag(it, "danger")),
     names.length > ALLERGIES_SHOWN && tag(t("{count} more", { count: names.length - ALLERGIES_SHOWN }), "danger"),
-    !names.length && tag(open[0]?.name ?? t("None recorded"), "plain"),
+    !names.length && tag(open.find((it) => !it.isPlaceholder)?.name ?? t("None recorded"), "plain"),
     gapsIn(health, TOPICS.allergies.types).length > 0 && tag(t("May be incomplete"), "warn"),
   ];
 }
