@@ -84,6 +84,16 @@ test("a reminder does not postpone the fallback", () => {
   assert.deepEqual(requestOf("message", [ASKED, reminder], { days: 3 }).holders, [DOCTOR, COLLEAGUE]);
 });
 
+test("no hand-over moves the day by which the patient was to have an answer", () => {
+  const step = (author, name, day) => [author, { step: name, created: day * DAY_SECONDS }];
+  const chain = [ASKED, step(DOCTOR, "passed", 2), step(COLLEAGUE, "taken", 4), step(DOCTOR, "taken", 16)];
+  for (const length of [1, 2, 3, 4])
+    for (const clinicians of [EVERYBODY, [COLLEAGUE]])
+      assert.equal(requestOf("message", chain.slice(0, length), { clinicians }).due, 3 * DAY_SECONDS);
+  assert.deepEqual(seen(requestOf("message", chain, { days: 16 })), ["accepted", [DOCTOR], false]);
+  assert.deepEqual(seen(requestOf("message", chain, { days: 17 })), ["accepted", [DOCTOR], true]);
+});
+
 test("an answer that crossed with a new message leaves the request open", () => {
   assert.equal(requestOf("message", [ASKED, ASKED, [DOCTOR, { step: "closed", answers: 0 }]]).stage, "waiting");
   assert.equal(requestOf("message", [ASKED, ASKED, [DOCTOR, { step: "closed", answers: 1 }]]).stage, "closed");

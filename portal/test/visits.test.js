@@ -33,6 +33,13 @@ test("a calendar file has the required properties, in UTC and with CRLF", () => 
     "CLASS:PRIVATE",
     "SEQUENCE:0",
     "STATUS:CONFIRMED",
+    ...["-P1D", "-PT2H"].flatMap((trigger) => [
+      "BEGIN:VALARM",
+      "ACTION:DISPLAY",
+      "DESCRIPTION:Appointment",
+      `TRIGGER:${trigger}`,
+      "END:VALARM",
+    ]),
     "END:VEVENT",
     "END:VCALENDAR",
     "",

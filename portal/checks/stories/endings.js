@@ -1,5 +1,6 @@
 // A misfiled record is withdrawn, and a patient ends a clinician's access.
 
+import assert from "node:assert/strict";
 import { numberOf, signUp } from "./sign-up.js";
 
 const MISFILED = "Result of somebody else";
@@ -15,6 +16,8 @@ export async function endings({ stage, doctor }) {
     await patient.click("Give access");
   }
   await patient.shot("sharing-twice");
+  assert.equal(await patient.page.getByText("doctor-a has access until").count(), 1);
+  await patient.unfold("Permissions: 2");
   await patient.click("Revoke only this permission");
 
   await doctor.go(`#/patient/${id}`);

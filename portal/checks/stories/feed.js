@@ -36,11 +36,12 @@ export async function feed(stage) {
   assert.ok((await patient.page.locator("header nav a").count()) <= 7);
   await patient.misses(/^(Monitoring|Health credentials)$/);
   let kinds = 0;
-  for (const part of [entries, changes, documents, visits, requests, emergency]) {
+  for (const part of [entries, changes, documents, visits, requests, referrals, emergency, gaps]) {
     kinds += await part(scene);
     await patient.go("#/");
     assert.deepEqual(await rowsOf(patient), ["No hospital has confirmed your account yet."], part.name);
   }
+  await movedVisit(scene);
   await help(patient);
   return kinds;
 }
@@ -110,6 +111,47 @@ async function visits({ owner, doctor, patient }) {
   assert.match(next, /Kidney clinic/);
   assert.doesNotMatch(next, /Dropped/);
   return 2;
+}
+
+/** A gap in the source is news once, and is no failure to read. */
+async function gaps({ owner, doctor, patient }) {
+  const report = named("DiagnosticReport", "Old panel", {
+    status: "final",
+    result: [{ reference: "Observation/gone" }],
+  });
+  await store(doctor, owner, bundle(report), { title: "An incomplete report" });
+  await (await patient.go("#/")).sees("Some information has not reached your chart");
+  await patient.misses("could not be read in full");
+  await patient.click("Mark all as seen");
+  return 1;
+}
+
+async function referrals({ owner, doctor, patient }) {
+  const order = { status: "active", intent: "order", authoredOn: today, performer: [{ display: "Dr. Kidney" }] };
+  await store(doctor, owner, bundle(named("ServiceRequest", "Referral to nephrology", order)), { title: "Orders" });
+  await follow(patient, "Referral to nephrology (Ordered)", "To Dr. Kidney");
+  await (await patient.go("#/messages")).sees("Referrals from your hospital", "has not said whether it was accepted");
+  return 1;
+}
+
+/** A reminder stays until the visit, so this comes last. */
+async function movedVisit({ owner, doctor, patient }) {
+  const on = (days) =>
+    bundle({
+      resourceType: "Appointment",
+      id: "heart",
+      status: "booked",
+      description: "Heart clinic",
+      start: `${daysAhead(days)}T09:00:00Z`,
+    });
+  await store(doctor, owner, on(8), { title: "A booking" });
+  await follow(patient, "Heart clinic");
+  await store(doctor, owner, on(2), { title: "The booking again" });
+  await (await patient.go("#/")).sees("Moved: Heart clinic is now on", "Moved from", "Reminder: your visit on");
+  assert.match(await patient.page.title(), /^\(2\) Home/);
+  await (await patient.go("#/visits")).sees("Moved from");
+  await (await patient.go("#/")).click("Notifications by text message or in this browser");
+  await patient.sees("Browser notifications");
 }
 
 async function requests({ stage, owner, doctor, grant, patient }) {

@@ -100,20 +100,31 @@ function clinicalContent(chart) {
           it.reason === "unresolved" ? t("This record refers to entries that it does not contain.") : it.text,
         ),
       ),
-    topics.map(([title, entries]) =>
-      h(
-        "div",
-        {},
-        h("h2", {}, title),
-        rows(currentFirst(entries), (it) => entryRow({}, it), ""),
-      ),
-    ),
+    topics.map(([title, entries]) => h("div", {}, h("h2", {}, title), topicRows(entries))),
     !name && !topics.length && faint(t("This record has no medical entries.")),
   ];
 }
 
-/** @param {Chart["other"]} entries */
-const currentFirst = (entries) => entries.toSorted((one, other) => Number(mayApply(other)) - Number(mayApply(one)));
+/** A medicine that was stopped must not stand among those that are taken. @param {Chart["other"]} entries */
+function topicRows(entries) {
+  const headingOf = (/** @type {Chart["other"][0]} */ entry) => {
+    if (!entry.type.startsWith("Medication")) return "";
+    if (entry.isSupply) return t("Dispensed or given");
+    if (!mayApply(entry)) return t("Stopped or completed");
+    if (entry.isProhibition) return t("Do not take");
+    return entry.hasRunOut ? t("Older prescriptions") : t("Current medications");
+  };
+  const rank = (/** @type {Chart["other"][0]} */ entry) =>
+    mayApply(entry) && !entry.isSupply ? Number(entry.hasRunOut || entry.isProhibition) : 2;
+  const groups = Map.groupBy(
+    entries.toSorted((one, other) => rank(one) - rank(other)),
+    headingOf,
+  );
+  return [...groups].map(([heading, some]) => [
+    heading && h("h3", {}, heading),
+    rows(some, (entry) => entryRow({}, entry), ""),
+  ]);
+}
 
 /** The text is shown as it was received, because parsing it would change its decimals. @param {string} text */
 const sourceData = (text) => (text.length > SOURCE_LETTERS_MAX ? tooLong() : h("pre", {}, text));

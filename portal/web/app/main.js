@@ -4,7 +4,7 @@ import { filled, h, landmark } from "./dom.js";
 import { clearMissingHomes, incompleteNotice } from "./missing-homes.js";
 import { unlessOutage } from "./outage.js";
 import { outagePage, PUBLIC, preload, preloadWorkspace, routesOf } from "./routes.js";
-import { demoBar, notice, showConnection, showFooter, showHeader } from "./shell.js";
+import { demoBar, notice, showConnection, showFooter, showHeader, showTitle } from "./shell.js";
 import { t } from "./texts.js";
 import { told } from "./trouble.js";
 
@@ -26,8 +26,7 @@ async function show(said) {
   const { title, content, wide, banner } = await pageOf(address(), turn).catch(failed);
   if (turn !== asked) return;
   const heading = h("h1", { tabindex: -1, dir: "auto" }, title);
-  // A title may tell of somebody's health, and browsers keep those of their tabs.
-  document.title = `${document.querySelector("header [aria-current]")?.getAttribute("data-label") ?? t("Your health records")} · Carecord`;
+  showTitle();
   banner?.prepend(heading);
   main.classList.toggle("wide", Boolean(wide));
   filled(main, demoBar, banner ?? heading, filled(notice, said), incompleteNotice, ...content).ariaBusy = "false";

@@ -1,8 +1,10 @@
 // A patient's permissions as rows, each with the ways to end it. A guardian sees the same rows for their ward.
 
+import { h } from "./dom.js";
 import { button } from "./forms.js";
-import { termsOf } from "./grant.js";
-import { row } from "./parts.js";
+import { isSelection, termsOf } from "./grant.js";
+import { row, rows } from "./parts.js";
+import { leaversAmong } from "./requests/people.js";
 import { go } from "./shell.js";
 import { day, t } from "./texts.js";
 import { ROLES, said } from "./words.js";
@@ -20,38 +22,75 @@ const FOREVER = 253_402_300_800;
 /** @param {Session} me @param {Grant[]} grants */
 export const inForce = (me, grants) => grants.filter((it) => !it.revoked && me.now() < it.until);
 
-/** @param {Session} me @param {Grant} grant @param {Grant[]} lasting @param {Ending} ending */
-export function permissionRow(me, grant, lasting, ending) {
+/** @param {Grant} grant */
+const personOf = ({ grantee }) => ("subject" in grantee ? grantee.subject : undefined);
+
+/** The suspended people among those who have a permission. Permissions must stay revocable if that cannot be found out. @param {Session} me @param {Grant[]} lasting */
+export async function inactiveAmong(me, lasting) {
+  const people = lasting.flatMap((grant) => (grant.effect === "permit" && personOf(grant)) || []);
+  const hasLeft = await leaversAmong(me, people).catch(() => () => false);
+  return new Set(people.filter(hasLeft));
+}
+
+/** One row for each block, and one for all the permissions of one grantee. @param {Session} me @param {Grant[]} lasting @param {Set<string>} inactive @param {Ending} ending @param {string} none */
+export function permissionList(me, lasting, inactive, ending, none) {
+  const groups = Map.groupBy(lasting, (grant) => (grant.effect === "deny" ? grant.id : JSON.stringify(grant.grantee)));
+  const reach = (/** @type {Grant} */ grant) => (grant.verbs.includes("read") ? 2 : 0) + Number(!isSelection(grant));
+  const rowOf = (/** @type {Grant[]} */ grants) => {
+    const widestFirst = grants.toSorted((one, other) => reach(other) - reach(one) || other.until - one.until);
+    return permissionRow(me, widestFirst, inactive.has(personOf(grants[0]) ?? ""), ending);
+  };
+  return rows([...groups.values()], rowOf, none);
+}
+
+/** @param {Session} me @param {Grant[]} grants @param {boolean} isInactive @param {Ending} ending */
+function permissionRow(me, grants, isInactive, ending) {
+  const [grant] = grants;
   const revoke = (/** @type {Grant} */ one) =>
     ending.revoke(one).catch((error) => error.code === "CR-CC-050" || Promise.reject(error));
   if (grant.effect === "deny") {
     const lift = async () => go(outcome(await revoke(grant), t("Block removed.")));
     return row(sentenceOf(me, grant), [], button(t("Unblock"), lift));
   }
-  const { grantee } = grant;
-  const alike = lasting.filter(
-    (it) => it.effect === "permit" && JSON.stringify(it.grantee) === JSON.stringify(grantee),
-  );
   const revokeAll = async () => {
     const results = [];
-    for (const one of alike) results.push(await revoke(one));
+    for (const one of grants) results.push(await revoke(one));
     return !results.includes(false);
   };
+  const person = personOf(grant);
   // The ledger refuses to end a guardian's access like this, so only their permissions are revoked.
   const endAll = () =>
-    "subject" in grantee
-      ? ending
-          .endAccess(grantee.subject)
-          .catch((error) => (error.code === "CR-CC-050" ? revokeAll() : Promise.reject(error)))
+    person
+      ? ending.endAccess(person).catch((error) => (error.code === "CR-CC-050" ? revokeAll() : Promise.reject(error)))
       : revokeAll();
-  const endOne = async () =>
-    go(outcome(await revoke(grant), t("This permission was revoked. Their other permissions still apply.")));
-  return row(
-    sentenceOf(me, grant),
-    termsOf(me, grant),
-    button(t("Revoke access"), async () => go(outcome(await endAll(), ended()))),
-    alike.length > 1 && button(t("Revoke only this permission"), endOne),
+  const singleRow = (/** @type {Grant} */ one) => {
+    const until = { day: day(one.until) };
+    const endOne = async () =>
+      go(outcome(await revoke(one), t("This permission was revoked. Their other permissions still apply.")));
+    return row(
+      one.verbs.includes("read") ? t("Reading until {day}", until) : t("Adding records until {day}", until),
+      termsOf(me, one),
+      button(t("Revoke only this permission"), endOne),
+    );
+  };
+  const who = { name: granteeName(me, grant.grantee), day: day(grant.until) };
+  const sure = person
+    ? t(
+        "Revoke the access of {name}? This also blocks them from adding records and sending you messages, until you share again.",
+        who,
+      )
+    : grants.some(({ verbs }) => verbs.includes("submit"))
+      ? t("Revoke the access of {name}? New results and letters from there may no longer reach the chart.", who)
+      : t("Revoke the access of {name}?", who);
+  const shown = row(
+    isInactive ? t("{name} cannot read this chart, because their account is not active", who) : sentenceOf(me, grant),
+    isInactive ? [t("If it becomes active again, the permission lasts until {day}.", who)] : termsOf(me, grant),
+    button(t("Revoke access"), async () => go(outcome(await endAll(), ended())), { sure }),
   );
+  if (grants.length === 1) return shown;
+  const summary = h("summary", {}, t("Permissions: {count}", { count: grants.length }));
+  shown.firstElementChild?.append(h("details", { class: "more-details" }, summary, rows(grants, singleRow, "")));
+  return shown;
 }
 
 export const ended = () => t("Access revoked. This does not affect anything already viewed or saved.");

@@ -76,21 +76,21 @@ export async function unsavedPhrase(me) {
   return words;
 }
 
+/** Home and Account both show it. */
+export const REMINDER = {
+  text: t(
+    "You have not saved your recovery phrase yet. Without it, signing out or losing this device can lock you out.",
+  ),
+  label: t("Save my recovery phrase"),
+  href: "#/account/phrase",
+};
+
 /** @param {Session} me */
-export const phraseReminder = async (me) =>
-  (await unsavedPhrase(me)) &&
-  callout(
+export async function phraseReminder(me) {
+  if (!(await unsavedPhrase(me))) return undefined;
+  const { text, label, href } = REMINDER;
+  return callout(
     "warn",
-    h(
-      "div",
-      { class: "stack" },
-      h(
-        "p",
-        {},
-        t(
-          "You have not saved your recovery phrase yet. Without it, signing out or losing this device can lock you out.",
-        ),
-      ),
-      actions(buttonLink("#/account/phrase", t("Save my recovery phrase"), { main: true })),
-    ),
+    h("div", { class: "stack" }, h("p", {}, text), actions(buttonLink(href, label, { main: true }))),
   );
+}

@@ -4,17 +4,21 @@ import { unlessAbsent } from "../../../sdk/javascript/src/health/refusals.js";
 import { learnNames, oneLine, personReference } from "./chart.js";
 import { h } from "./dom.js";
 import { contextOf } from "./entries/kinds.js";
-import { button, choice, form, lines, person } from "./forms.js";
+import { button, choice, form, lines } from "./forms.js";
 import { contentsOf } from "./health/contents.js";
 import { faint, row, tag } from "./parts.js";
 import { patientLabel } from "./patient-label.js";
 import { recentReferrals } from "./recent.js";
 import { followReferral, sentReferrals } from "./referrals-sent.js";
+import { leaversAmong } from "./requests/people.js";
 import { letterIn } from "./requests/referral-task.js";
 import { isOpen } from "./requests/task.js";
 import { hex, sha256, utf8 } from "./sdk.js";
 import { go } from "./shell.js";
+import { staffPicker } from "./staff.js";
+import { syncAccounts } from "./sync-accounts.js";
 import { day, isoDay, t } from "./texts.js";
+import { Mistake } from "./trouble.js";
 
 /** @import { Grant, Referral } from "./model.js" */
 /** @import { Listed } from "./sdk.js" */
@@ -22,17 +26,20 @@ import { day, isoDay, t } from "./texts.js";
 
 /** How long an accepted referral stays in the inbox, unless its receiver writes in the chart before. */
 const INBOX_SECONDS = 14 * 86_400;
+/** Each costs a query. In a longer list, only the chosen colleague is checked. */
+const COLLEAGUES_CHECKED_MAX = 100;
 
-/** @param {Session} me @param {Grant[]} grants the caller's, from one patient */
-export function referralForm(me, grants) {
+/** @param {import("./health/load.js").Health} health @param {Grant[]} grants the caller's, from that patient */
+export async function referralForm({ me, records }, grants) {
   const grant = grants.find((it) => it.delegate && it.verbs.includes("forward"));
   if (!grant) return faint(t("The patient has not allowed you to refer them. They can allow it under Sharing."));
+  const colleagues = me.staff("practitioner").filter(([id]) => id !== me.id);
+  const [hasLeft, systems] = await Promise.all([
+    leaversAmong(me, colleagues.length > COLLEAGUES_CHECKED_MAX ? [] : colleagues.map(([id]) => id)),
+    syncAccounts(me, records, grants),
+  ]);
   const fields = [
-    person(
-      t("Colleague"),
-      "to",
-      me.staff("practitioner").filter(([id]) => id !== me.id),
-    ),
+    ...staffPicker(me, t("Colleague"), () => colleagues.filter(([id]) => !hasLeft(id)), systems, "to"),
     lines(t("Reason for the referral"), "reason", { maxlength: 5000 }),
     choice(t("Priority"), "priority", [
       ["routine", t("Routine")],
@@ -42,6 +49,8 @@ export function referralForm(me, grants) {
   ];
   return form(fields, t("Send the referral"), async (typed) => {
     const [to, isUrgent] = [typed.text("to"), typed.text("priority") === "urgent"];
+    if ((await leaversAmong(me, [to]))(to))
+      throw new Mistake(t("{name} is no longer available.", { name: me.nameOf(to) }));
     const priority = isUrgent ? "urgent" : "routine";
     const letter = await storeReason(me, grant.patient, { to, reason: typed.text("reason"), priority });
     const referral = await me.person.consent.refer(grant, to, priority);

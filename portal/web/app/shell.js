@@ -22,6 +22,8 @@ const brand = h(
 );
 /** @type {WeakMap<Session, Map<string, number>>} */
 const badges = new WeakMap();
+/** The sum of the badges. */
+let waitingCount = 0;
 const offline = h("p", { class: "notice bad", role: "status" });
 
 /** @param {Session | undefined} me @param {string} here */
@@ -30,6 +32,20 @@ export function showHeader(me, here) {
   document.body.classList.toggle("signed-in", Boolean(me));
   filled(landmark("header"), brand, who, me && menu(me, here), offline);
   if (me && badges.has(me)) drawBadges(me);
+  else showCount(0);
+}
+
+/** It names only the menu's entry. A page's title may tell of somebody's health, and browsers keep those of their tabs. */
+export function showTitle() {
+  const label = document.querySelector("header [aria-current]")?.getAttribute("data-label") ?? t("Your health records");
+  document.title = `${waitingCount ? `(${waitingCount}) ` : ""}${label} · Carecord`;
+}
+
+/** On the tab, and on the icon of an installed portal. @param {number} count */
+function showCount(count) {
+  waitingCount = count;
+  showTitle();
+  navigator.setAppBadge?.(count).catch(() => {});
 }
 
 /** @param {Session} me @param {Map<string, number>} counts by menu entry */
@@ -49,6 +65,7 @@ function drawBadges(me) {
     entry.ariaDescription = count ? t("{count} new", { count }) : null;
     if (count) entry.append(h("span", { class: "badge", "aria-hidden": "true" }, `${count}`));
   }
+  showCount([...(badges.get(me)?.values() ?? [])].reduce((sum, count) => sum + count, 0));
 }
 
 /** A sidebar on a wide screen. On a phone the first entries are tabs, and a button opens the others. @param {Session} me @param {string} here */

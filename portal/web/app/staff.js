@@ -2,6 +2,7 @@
 
 import { filled, h } from "./dom.js";
 import { field, person } from "./forms.js";
+import { plain } from "./search.js";
 import { t } from "./texts.js";
 import { told } from "./trouble.js";
 
@@ -11,17 +12,20 @@ import { told } from "./trouble.js";
 const TYPING_MS = 250;
 
 /**
- * A search field and the choice that it fills; the choice is named "who".
+ * A search field and the choice that it fills; the choice is named "who" unless `name` says otherwise.
  * @param {Session} me @param {string} label @param {() => [string, string][]} people those to choose from, among the names known now
  * @param {Set<string>} [unlisted] those who are offered only if a search finds them
  */
-export function staffPicker(me, label, people, unlisted = new Set()) {
+export function staffPicker(me, label, people, unlisted = new Set(), name = "who") {
   const offered = () => people().filter(([value]) => !unlisted.has(value));
-  const [chooser, status] = [person(label, "who", offered()), h("p", { role: "status" })];
+  const [chooser, status] = [person(label, name, offered()), h("p", { role: "status" })];
   const select = /** @type {HTMLSelectElement} */ (chooser.querySelector("select"));
   let [typed, timer] = ["", 0];
   const find = async (/** @type {string} */ search) => {
-    const found = await me.findStaff({ search });
+    // Staff always get the whole list.
+    const isMatch = (/** @type {{ name: string }} */ one) =>
+      me.role === "patient" || plain(one.name).includes(plain(search));
+    const found = (await me.findStaff({ search })).filter(isMatch);
     for (const { id } of found) unlisted.delete(id);
     const listed = new Set(Array.from(select.options, (it) => it.value));
     select.append(...offered().flatMap(([value, text]) => (listed.has(value) ? [] : [h("option", { value }, text)])));

@@ -31,6 +31,8 @@ export class Session {
   #cards = new Map();
   /** The ids of people who are known to act for a patient. @type {Set<string>} */
   #carers = new Set();
+  /** The ids of accounts that were linked to this patient's, once `lookUp` has met one. @type {string[]} */
+  #earlier = [];
   /** The ids of people without a name, by what they are called instead. @type {Map<string, string[]>} */
   #unnamed = new Map();
   /** What people are called whom neither the directory nor a chart names. @type {Record<string, string>} */
@@ -94,18 +96,25 @@ export class Session {
     return Promise.all(ids.map((id) => this.#lookups.get(id)));
   }
 
-  /** Somebody who is not staff may be the patient's guardian. @param {string[]} ids */
+  /** Somebody who is not staff may be the patient's guardian, or their earlier account. @param {string[]} ids */
   async #identify(ids) {
     const staff = await this.findStaff({ ids });
     if (this.role !== "patient" || staff.length === ids.length) return;
-    const [guardians] = await Promise.all([this.contracts.identity.guardians(this.id), this.learnLabels()]);
+    const [guardians, account] = await Promise.all([
+      this.contracts.identity.guardians(this.id),
+      this.contracts.office.account(this.id).catch(() => undefined),
+      this.learnLabels(),
+    ]);
+    this.#earlier = account?.duplicates ?? this.#earlier;
     for (const { guardian } of guardians) this.#carers.add(guardian);
   }
 
-  /** A page can do without them. */
-  async learnLabels() {
-    Object.assign(this.labels, await readPrivate(this, LABELS).catch(() => undefined));
+  async readLabels() {
+    Object.assign(this.labels, await readPrivate(this, LABELS));
   }
+
+  /** For a page that can do without them. */
+  learnLabels = () => this.readLabels().catch(() => {});
 
   /** @param {string} id @param {string} name */
   async saveLabel(id, name) {
@@ -117,13 +126,20 @@ export class Session {
     const unknown = [...new Set(ids)].filter(
       (id) => !this.isCarer(id) && !this.directory.staff.some((it) => it.id === id),
     );
-    const learn = async (/** @type {string} */ id) =>
-      (await this.contracts.identity.get(id)).role === "patient" && this.#carers.add(id);
+    const learn = async (/** @type {string} */ id) => {
+      if ((await this.contracts.identity.get(id)).role !== "patient") return;
+      this.#carers.add(id);
+      if (this.role === "practitioner" && (await this.contracts.office.account(id)).duplicateOf)
+        this.labels[id] = t("Earlier account of a patient or carer");
+    };
     await Promise.allSettled(unknown.map(learn));
   }
 
   /** @param {string} id */
   isCarer = (id) => this.#carers.has(id);
+
+  /** Whether it is this account, or an earlier one of the same patient. @param {string} id */
+  isOwn = (id) => id === this.id || this.#earlier.includes(id);
 
   /** Whether the consortium has set up CARE. It cannot undo that, so a yes is remembered. */
   async usesToken() {
@@ -136,15 +152,17 @@ export class Session {
 
   knowsNames = () => performance.now() - this.#asked < DIRECTORY_MS;
 
-  /** @param {string} id @param {string} [org] */
-  nameOf(id, org) {
+  /** @param {string} id @param {string} [org] @param {string} [otherwise] for somebody whose name is not known */
+  nameOf(id, org, otherwise) {
     if (id === this.id) return t("You");
+    if (this.isOwn(id)) return t("Your earlier account");
     const name = this.directory.staff.find((it) => it.id === id)?.name || this.kept.names?.[id]?.name;
     if (name || this.labels[id]) return name || this.labels[id];
     if (SEES_IDS.includes(this.role)) return t("Account {id}", { id: spaced(id) });
     if (this.isCarer(id)) return this.numbered(t("Guardian or carer"), id);
     return this.numbered(
-      org ? t("Someone at {organisation}", { organisation: this.organisation(org) }) : t("Unnamed person"),
+      otherwise ??
+        (org ? t("Someone at {organisation}", { organisation: this.organisation(org) }) : t("Unnamed person")),
       id,
     );
   }

@@ -6,7 +6,7 @@ import { stateOf, titleOf } from "../approvals/words.js";
 import { openFromDesk } from "../identity/confirming.js";
 import { ownEvidence } from "../identity.js";
 import { guardiansInForce } from "../pages/patient/guardians.js";
-import { unsavedPhrase } from "../phrase.js";
+import { REMINDER, unsavedPhrase } from "../phrase.js";
 import { all } from "../sdk.js";
 import { go } from "../shell.js";
 import { day, moment, t } from "../texts.js";
@@ -96,17 +96,8 @@ async function guardians(me) {
 /** @param {Session} me @returns {Promise<Item[]>} */
 async function phrase(me) {
   if (!(await unsavedPhrase(me))) return [];
-  return [
-    {
-      id: "phrase",
-      icon: "key",
-      title: t(
-        "You have not saved your recovery phrase yet. Without it, signing out or losing this device can lock you out.",
-      ),
-      menu: "account",
-      actions: [{ label: t("Save my recovery phrase"), href: "#/account/phrase", isMain: true }],
-    },
-  ];
+  const { text: title, label, href } = REMINDER;
+  return [{ id: "phrase", icon: "key", title, menu: "account", actions: [{ label, href, isMain: true }] }];
 }
 
 /** @param {Health} health @returns {Promise<Item[]>} */

@@ -1,14 +1,13 @@
-// The feed's items about care in progress: requests and messages, visits, and bills.
+// The feed's items about care in progress: requests and messages, and bills.
 
 import { grouped } from "../../../../sdk/javascript/src/health/chart.js";
-import { unlessOlderPeer } from "../../../../sdk/javascript/src/health/refusals.js";
-import { balanceOf, billsOf, totalOf } from "../bills.js";
-import { claimName, isFinal, STATES } from "../claim.js";
+import { balanceOf, billName, billsOf, totalOf } from "../bills.js";
+import { isFinal, STATES } from "../claim.js";
 import { markSeen, sortOut, unseenRecords } from "../messages/unread.js";
 import { requestsOf } from "../requests/index.js";
-import { apart, moment, t } from "../texts.js";
-import { scheduleOf } from "../visit.js";
+import { apart, t } from "../texts.js";
 
+/** @import { Session } from "../session.js" */
 /** @import { Bill } from "../bills.js" */
 /** @import { Group, Item, Reading } from "./items.js" */
 
@@ -31,7 +30,7 @@ export async function requests({ health, markIncomplete }) {
 
 /** Messages in the charts of people for whom the user acts. Only a chart with an unseen record is accessed. @param {Reading} reading @returns {Promise<Item[]>} */
 export async function familyMessages({ health: { me }, markIncomplete }) {
-  await me.learnLabels();
+  await me.readLabels();
   if (!Object.keys(me.labels).length) return [];
   const records = (await me.readable()).filter((record) => me.labels[record.owner]);
   const { messages, others, unknown } = await sortOut(me, await me.withCards(await unseenRecords(me, records)));
@@ -43,25 +42,8 @@ export async function familyMessages({ health: { me }, markIncomplete }) {
     title: t("Messages for {name}", { name: me.nameOf(patient) }),
     details: [t("{count} unread", { count: unread.length })],
     href: `#/messages/${patient}`,
+    menu: "",
   }));
-}
-
-/** Visits that were booked in the portal. Those that a hospital booked are entries of the chart. @param {Reading} reading @returns {Promise<Item[]>} */
-export async function visits({ health: { me } }) {
-  const schedule = (await scheduleOf(me).catch(unlessOlderPeer)) ?? [];
-  /** @type {Item[]} */
-  const items = [];
-  for (const { id, status, start, end, practitioner, org } of schedule) {
-    if (end <= me.now()) continue;
-    const when = { moment: moment(start) };
-    const item = /** @type {const} */ ({ id: `visit ${id}`, icon: "calendar", href: "#/visits", menu: "visits" });
-    const details = [apart(me.nameOf(practitioner, org))];
-    if (status === "accepted" && me.now() < start)
-      items.push({ ...item, details, title: t("Confirm your visit on {moment}", when) });
-    if (status === "released")
-      items.push({ ...item, details, state: status, title: t("The doctor cancelled your visit on {moment}", when) });
-  }
-  return items;
 }
 
 /** @type {Group} */
@@ -72,7 +54,7 @@ export async function bills({ health: { me }, markIncomplete }) {
   const found = await billsOf(me);
   if (found.hasFailed) markIncomplete();
   const { amounts, isIncomplete } = totalOf(found, me.now());
-  const items = found.bills.map(claimNews);
+  const items = found.bills.map((bill) => claimNews(me, bill));
   const unknown = found.bills.filter((bill) => isFinal(bill) && !balanceOf(bill));
   if (unknown.length)
     items.unshift({
@@ -91,13 +73,16 @@ export async function bills({ health: { me }, markIncomplete }) {
   return [{ id: `owed ${amount}`, icon: "bill", title, details, href: "#/insurance", menu: "insurance" }, ...items];
 }
 
-/** @param {Bill} bill @returns {Item} */
-const claimNews = ({ claim, state, waiting, explanation }) => ({
-  id: `claim ${claim.id}`,
-  state: JSON.stringify([state, waiting, claim.outcome]),
-  icon: "bill",
-  title: `${claimName(claim, explanation)} (${STATES[waiting && state === "adjudicated" ? "submitted" : state]})`,
-  href: `#/bill/${claim.id}`,
-  menu: "insurance",
-  group: CLAIMS,
-});
+/** @param {Session} me @param {Bill} bill @returns {Item} */
+function claimNews(me, bill) {
+  const { claim, state, waiting } = bill;
+  return {
+    id: `claim ${claim.id}`,
+    state: JSON.stringify([state, waiting, claim.outcome]),
+    icon: "bill",
+    title: `${billName(me, bill)} (${STATES[waiting && state === "adjudicated" ? "submitted" : state]})`,
+    href: `#/bill/${claim.id}`,
+    menu: "insurance",
+    group: CLAIMS,
+  };
+}

@@ -1,16 +1,22 @@
 // News in the chart: every entry and document that somebody else has added or changed, whatever its kind.
 
 import { isDocument, titleOf } from "../chart.js";
-import { appointmentsOf, whenBooked } from "../health/appointments.js";
+import { appointmentsOf } from "../health/appointments.js";
 import { shownName } from "../health/names.js";
-import { gapsIn } from "../health/notices.js";
+import { shownTests } from "../health/pressures.js";
+import { hasRoutineStatus } from "../health/tags.js";
 import { allEntries, resultsOf, TOPICS } from "../health/topics.js";
 import { dateOf, isRecent } from "../health/values.js";
 import { readPrivate } from "../private-store.js";
+import { isHospitalReferral, referralFacts, referralState } from "../requests/hospital-referrals.js";
 import { apart, t } from "../texts.js";
+import { movesOf } from "../visits/moves.js";
+import { gapNews, hasUnreadRecords } from "./gaps.js";
 import { markOf } from "./items.js";
 import { MARKS_MAX, noveltyOf, readMarks, saveMarks } from "./marks.js";
+import { appointmentNews, appointmentReminders } from "./visits.js";
 
+/** @import { Booked } from "../health/appointments.js" */
 /** @import { Health } from "../health/load.js" */
 /** @import { Entry } from "../health/model.js" */
 /** @import { Group, Item, Reading } from "./items.js" */
@@ -44,8 +50,9 @@ const HISTORY = { href: "#/health", title: () => t("Earlier entries were added t
 
 /** @param {Reading} reading @returns {Promise<Item[]>} */
 export async function chartNews({ health, seen, markIncomplete }) {
-  if (gapsIn(health).length) markIncomplete();
-  return [...(await unseenEntries(health, seen)), ...documents(health)];
+  if (hasUnreadRecords(health)) markIncomplete();
+  const entries = await unseenEntries(health, seen);
+  return [...appointmentReminders(health), ...entries, ...documents(health), ...gapNews(health)];
 }
 
 /**
@@ -67,7 +74,10 @@ async function unseenEntries(health, seen) {
   /** @type {Set<Entry>} */
   const appointments = new Set(appointmentsOf(health));
   const withdrawn = new Set(health.chart.enteredInError);
-  const seenEarlier = new Set(await readPrivate(health.me, RESULTS_SEEN_EARLIER));
+  const [earlierMarks, moves] = await Promise.all([readPrivate(health.me, RESULTS_SEEN_EARLIER), movesOf(health)]);
+  const seenEarlier = new Set(earlierMarks);
+  const pressures = pressureNames(health);
+  /** @type {EntryItem[]} */
   const items = [];
   for (const entry of watchedEntries(health)) {
     const records = entry.sources.flatMap(({ record }) => health.byId.get(record) ?? []);
@@ -79,22 +89,39 @@ async function unseenEntries(health, seen) {
     const novelty = noveltyOf(seen, mark);
     if (novelty === "seen") continue;
     const isHistory = novelty === "new" && !isRecent(entry, health.me.now());
-    const shown = appointments.has(entry)
-      ? asAppointment(entry, novelty === "changed")
-      : {
-          topic,
-          icon: isHistory ? "inbox" : TOPICS[topic].icon,
-          title: nameOf(entry),
-          menu: "health",
-          group: isHistory ? HISTORY : groupOf(entry, topic),
-        };
-    items.push({ ...mark, entry, ...shown });
+    const item = { ...mark, entry, topic, title: pressures.get(entry) ?? nameOf(entry) };
+    if (appointments.has(entry)) {
+      const news = appointmentNews(/** @type {Booked} */ (entry), novelty === "changed", moves.get(entry));
+      items.push({ ...item, ...news, topic: "visits" });
+    } else if (isHistory) {
+      items.push({ ...item, icon: "inbox", menu: "health", group: HISTORY });
+    } else if (!withdrawn.has(entry) && isHospitalReferral(health, entry)) {
+      items.push({ ...item, ...referralNews(health, entry) });
+    } else {
+      items.push({ ...item, icon: TOPICS[topic].icon, menu: "health", group: groupOf(entry, topic) });
+    }
   }
   // A row names only its first few entries.
   const rank = (/** @type {EntryItem} */ { entry }) => (entry.critical ? 2 : Number(entry.isAbnormal));
   const isLast = (/** @type {EntryItem} */ item) => Number(item.group === HISTORY);
-  return items.sort((a, b) => isLast(a) - isLast(b) || rank(b) - rank(a));
+  const isCancelled = (/** @type {EntryItem} */ { entry }) => Number(entry.statusCode === "cancelled");
+  return items.sort((a, b) => isLast(a) - isLast(b) || rank(b) - rank(a) || isCancelled(a) - isCancelled(b));
 }
+
+/** The two halves of a blood pressure have the name of their row under Results. @param {Health} health */
+function pressureNames({ chart }) {
+  const shown = Object.values(shownTests(chart)).flat().flatMap(resultsOf);
+  return new Map(shown.flatMap((pair) => (pair.joined ?? []).map((part) => [part, nameOf(pair)])));
+}
+
+/** @param {Health} health @param {Entry} entry @returns {Omit<Item, "id">} */
+const referralNews = (health, entry) => ({
+  icon: "people",
+  title: `${apart(shownName(entry))} (${referralState(entry)[0]})`,
+  details: referralFacts(health, entry),
+  href: "#/messages",
+  menu: "messages",
+});
 
 /** @param {Health} health */
 function watchedEntries({ chart }) {
@@ -135,27 +162,9 @@ function stateOf(entry) {
 
 /** A medicine that was stopped must not read like a new one. @param {Entry} entry */
 function nameOf(entry) {
-  const { status, statusCode, isProhibition } = entry;
+  const { status, isProhibition } = entry;
   const name = shownName(entry);
-  const isRoutine =
-    ["active", "current", "final", "finished"].includes(statusCode) ||
-    (statusCode === "completed" && topicOf(entry) !== "medications");
-  return status && (isProhibition || !isRoutine) ? `${apart(name)} (${status})` : apart(name);
-}
-
-/** @param {Entry} entry @param {boolean} hasChanged @returns {Omit<Item, "id"> & { topic: string }} */
-function asAppointment(entry, hasChanged) {
-  const booked = /** @type {import("../health/appointments.js").Booked} */ (entry);
-  const what = { name: entry.name, moment: whenBooked(booked) };
-  const booking = hasChanged ? t("Changed: {name} is now on {moment}", what) : t("{name}: {moment}", what);
-  return {
-    topic: "visits",
-    icon: "calendar",
-    title: entry.statusCode === "cancelled" ? t("Cancelled: {name}, {moment}", what) : booking,
-    details: [apart(booked.booking.place), entry.statusCode !== "cancelled" && apart(booked.booking.instruction)],
-    href: "#/visits",
-    menu: "visits",
-  };
+  return status && (isProhibition || !hasRoutineStatus(entry)) ? `${apart(name)} (${status})` : apart(name);
 }
 
 /** Scans, free text and health credentials have no entries that would announce them. @param {Health} health @returns {Item[]} */

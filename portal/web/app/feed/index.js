@@ -5,12 +5,13 @@ import { hasMissingHomes } from "../missing-homes.js";
 import { showBadges } from "../shell.js";
 import { t } from "../texts.js";
 import { accountChanges, accountSetUp } from "./account.js";
-import { bills, familyMessages, requests, visits } from "./care.js";
+import { bills, familyMessages, requests } from "./care.js";
 import { chartNews } from "./chart.js";
 import { badgesOf, collect, markOf } from "./items.js";
 import { readMarks, saveMarks } from "./marks.js";
 import { deviceAlerts, studyInvitations } from "./services.js";
 import { access, hiddenSubjects } from "./sharing.js";
+import { visits } from "./visits.js";
 
 /** @import { Health } from "../health/load.js" */
 /** @import { Session } from "../session.js" */

@@ -15,7 +15,7 @@ import { noveltyOf } from "./marks.js";
  * @property {string} title
  * @property {string} [href] Opening this page marks news as seen.
  * @property {(string | false | undefined)[]} [details]
- * @property {string} [menu] The menu entry whose badge counts it.
+ * @property {string} [menu] The menu entry whose badge counts it. Home's is empty.
  * @property {Group} [group]
  * @property {Action[]} [actions]
  * @property {boolean} [isUrgent]
@@ -73,6 +73,7 @@ export function rowsOf(items) {
 /** The number of rows for each menu entry. @param {Feed} feed @returns {Map<string, number>} */
 export function badgesOf({ tasks, news }) {
   const counts = new Map();
-  for (const { menu } of [...rowsOf(tasks), ...rowsOf(news)]) if (menu) counts.set(menu, (counts.get(menu) ?? 0) + 1);
+  for (const { menu } of [...rowsOf(tasks), ...rowsOf(news)])
+    if (menu !== undefined) counts.set(menu, (counts.get(menu) ?? 0) + 1);
   return counts;
 }

@@ -1,5 +1,6 @@
 // Monitoring, research, health credentials and the wallet: their items in the feed, and whether the patient uses them at all.
 
+import { oncePerPage } from "../health/once-per-page.js";
 import { all } from "../sdk.js";
 import { hasCohorts } from "../studies/cohorts.js";
 import { day, moment, t } from "../texts.js";
@@ -9,17 +10,6 @@ import { day, moment, t } from "../texts.js";
 
 /** An older alert is in the history under Monitoring, but is no longer news. */
 const ALERT_SECONDS = 30 * 86_400;
-
-/** Home asks for the same list twice. @template T @param {(health: Health) => Promise<T>} read */
-function oncePerPage(read) {
-  /** @type {WeakMap<Health, Promise<T>>} */
-  const answers = new WeakMap();
-  return (/** @type {Health} */ health) => {
-    const answer = answers.get(health) ?? read(health);
-    answers.set(health, answer);
-    return answer;
-  };
-}
 
 const devicesOf = oncePerPage(({ me }) => all(me.contracts.telemetry.listLinks));
 const invitationsOf = oncePerPage(({ me }) => all(me.contracts.research.listMine));

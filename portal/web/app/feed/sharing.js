@@ -8,6 +8,7 @@ import { all } from "../sdk.js";
 import { go } from "../shell.js";
 import { day, moment, t } from "../texts.js";
 import { ROLES, said } from "../words.js";
+import { endedByLink } from "./linked.js";
 import { noveltyOf } from "./marks.js";
 
 /** @import { Grant } from "../model.js" */
@@ -22,7 +23,7 @@ export async function access({ health: { me } }) {
   ]);
   const emergencies = grants.filter(isEmergencyGrant);
   const asked = await Promise.all(requests.map((request) => accessRequest(me, request, grants)));
-  return [...asked, ...emergencies.map(emergencyAccess)];
+  return [...(await endedByLink(me, grants)), ...asked, ...emergencies.map(emergencyAccess)];
 }
 
 /** Anybody can ask, so the row says what they are, and where. @param {Session} me @param {Grant} asked @param {Grant[]} grants @returns {Promise<Item>} */
@@ -39,6 +40,7 @@ async function accessRequest(me, asked, grants) {
   return {
     id: `access ${id}`,
     icon: "shield",
+    menu: "",
     title: verbs.includes("read")
       ? t("{name} asks to read your records until {day}", who)
       : t("{name} asks to add records until {day}", who),

@@ -2,22 +2,23 @@
 
 import { h } from "../dom.js";
 import { button } from "../forms.js";
+import { gapsIn } from "../health/notices.js";
 import { actions, buttonLink, callout, faint, icon, link, panel, rows } from "../parts.js";
 import { go } from "../shell.js";
 import { t } from "../texts.js";
 import { markAsSeen } from "./index.js";
 import { rowsOf } from "./items.js";
 
-/** @import { Session } from "../session.js" */
+/** @import { Health } from "../health/load.js" */
 /** @import { Action, Feed, Item } from "./items.js" */
 
 const NAMES_SHOWN = 4;
 const NEWS_AT_ONCE = 10;
 
-/** @param {Session} me @param {Feed & { isComplete: boolean }} feed */
-export function feedPanels(me, { tasks, news, unread, isComplete }) {
+/** @param {Health} health @param {Feed & { isComplete: boolean }} feed */
+export function feedPanels(health, { tasks, news, unread, isComplete }) {
   const pages = unread.flatMap(({ name, href }, index) => [index > 0 && ", ", link(href, name)]);
-  const markAll = () => markAsSeen(me, news).then(() => go());
+  const markAll = () => markAsSeen(health.me, news).then(() => go());
   const parts = [
     unread.length > 0 && callout("warn", t("These could not be read in full, so news may be missing:"), " ", pages),
     tasks.length > 0 && panel({ icon: "bell", title: t("Needs your attention") }, rows(rowsOf(tasks), itemRow, "")),
@@ -27,10 +28,17 @@ export function feedPanels(me, { tasks, news, unread, isComplete }) {
         rows(rowsOf(news), itemRow, "", NEWS_AT_ONCE),
         actions(button(t("Mark all as seen"), markAll)),
       ),
-    isComplete && tasks.length + news.length === 0 && faint(t("Nothing is new since you last looked.")),
+    isComplete && tasks.length + news.length === 0 && faint(nothingNew(health)),
+    faint(link("#/account/notifications", t("Notifications by text message or in this browser"))),
   ];
   return h("div", { class: "feed stack" }, parts);
 }
+
+/** @param {Health} health */
+const nothingNew = (health) =>
+  gapsIn(health).length
+    ? [t("Nothing is new in the available records."), " ", link("#/health", t("See what your chart lacks"))]
+    : t("Nothing is new since you last looked.");
 
 /** @param {Item} item */
 function itemRow({ icon: symbol, title, href, details = [], group, isUrgent, actions: steps = [] }) {

@@ -5,6 +5,7 @@ import { button } from "../forms.js";
 import { actions, download, icon, tag } from "../parts.js";
 import { isoDay, t, writtenDay, writtenTime } from "../texts.js";
 import { calendarFile } from "../visits/calendar.js";
+import { WEEKDAYS } from "../visits/labels.js";
 import { particulars, sourcesOf } from "./entry.js";
 
 /** @import { Entry } from "./model.js" */
@@ -20,7 +21,7 @@ const SHOWN = ["start", "period", "location", "patient instruction"].map((key) =
 /** Seconds since 1970. One without a date comes last. @param {Booked} entry */
 export const startOf = ({ booking }) => Date.parse(booking.start) / 1000 || Number.MAX_SAFE_INTEGER;
 
-/** Those of today or later, the earliest first. A cancelled one stays until its day has passed, so that it is not missed. @param {Health} health */
+/** Those of today or later, the earliest first. A cancelled one stays at the end until its day has passed, so that it is not missed. @param {Health} health */
 export function appointmentsOf({ chart, me }) {
   const today = isoDay(me.now());
   const isAhead = (/** @type {Booked} */ { booking: { start, end }, statusCode }) => {
@@ -32,12 +33,26 @@ export function appointmentsOf({ chart, me }) {
   };
   return /** @type {Booked[]} */ ([...chart.other, ...chart.encounters].filter((it) => it.booking))
     .filter((it) => !OVER.includes(it.statusCode) && isAhead(it))
-    .sort((a, b) => startOf(a) - startOf(b));
+    .sort(
+      (a, b) => Number(a.statusCode === "cancelled") - Number(b.statusCode === "cancelled") || startOf(a) - startOf(b),
+    );
+}
+
+/** Whether the patient is expected to come. @param {Booked} entry */
+export const isFirm = ({ statusCode }) => statusCode !== "cancelled" && !UNSCHEDULED.includes(statusCode);
+
+/** With its weekday, if it has a day. @param {string} start */
+export function whenWritten(start) {
+  const time = Date.parse(start.length === 10 ? `${start}T12:00` : start);
+  const isDay = start.length >= 10 && time && writtenDay(start) !== start;
+  return [isDay && WEEKDAYS.format(time), writtenDay(start), writtenTime(start)].filter(Boolean).join(", ");
 }
 
 /** @param {Booked} entry */
-export const whenBooked = ({ booking: { start } }) =>
-  start ? [writtenDay(start), writtenTime(start)].filter(Boolean).join(", ") : t("No date yet");
+export const whenBooked = ({ booking: { start } }) => (start ? whenWritten(start) : t("No date yet"));
+
+/** @param {string} [earlier] the start before it was moved */
+export const movedFrom = (earlier) => earlier && t("Moved from {moment}", { moment: whenWritten(earlier) });
 
 /** @param {Booked} entry */
 export function bookingTag({ statusCode }) {
@@ -47,14 +62,15 @@ export function bookingTag({ statusCode }) {
     : tag(t("Booked by the hospital"), "good");
 }
 
-/** @param {Health} health @param {Booked} entry */
-export function appointmentRow(health, entry) {
+/** @param {Health} health @param {Booked} entry @param {string} [earlier] its start before it was moved */
+export function appointmentRow(health, entry, earlier) {
   const { people, place, instruction, start } = entry.booking;
   const isOn = entry.statusCode !== "cancelled";
   return h(
     "li",
     { class: "entry" },
     h("div", { class: "bar" }, h("strong", {}, whenBooked(entry)), bookingTag(entry)),
+    earlier && h("p", {}, h("strong", {}, movedFrom(earlier))),
     h("p", { dir: "auto" }, [entry.name, people].filter(Boolean).join(" · ")),
     place && h("p", {}, icon("place"), " ", h("bdi", {}, place)),
     isOn && instruction && h("p", { class: "written note-text", dir: "auto" }, instruction),

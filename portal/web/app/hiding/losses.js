@@ -3,6 +3,7 @@
 import { allEntries, mayApply } from "../health/topics.js";
 import { callout } from "../parts.js";
 import { t } from "../texts.js";
+import { listed } from "./items.js";
 
 /** @import { Chart } from "../health/model.js" */
 /** @typedef {"allergies" | "medications" | "problems"} Topic */
@@ -24,6 +25,8 @@ export function revived(whole, part) {
 export function losses(before, after) {
   const allergies = onlyIn(before, after, ["allergies"]);
   const others = onlyIn(before, after, ["medications", "problems"]);
+  const kept = new Set(after.notes.flatMap((note) => note.sources.map(({ resource }) => resource)));
+  const letters = before.notes.filter((note) => !note.sources.some(({ resource }) => kept.has(resource)));
   const uncontradicted = new Set(
     allEntries(after)
       .filter((entry) => mayApply(entry) && !entry.conflicts && !entry.doubts)
@@ -41,6 +44,14 @@ export function losses(before, after) {
     allergies && callout("danger", t("Doctors would no longer see these allergies: {names}", { names: allergies })),
     others &&
       callout("warn", t("Doctors would no longer see these medications and conditions: {names}", { names: others })),
+    letters.length > 0 &&
+      callout(
+        "warn",
+        t(
+          "A letter is hidden as a whole. Doctors would also lose what these say on other subjects, such as which medicines to stop: {names}",
+          { names: listed(letters.map((note) => note.name)) },
+        ),
+      ),
     revived(before, after),
   ];
 }

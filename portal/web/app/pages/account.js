@@ -20,6 +20,7 @@ import { passkeyOffer, passkeysPanel } from "./account/passkeys.js";
 export function page(me, part) {
   if (part === "passkey" && me.kept.device) return passkeyOffer(me);
   if (part === "phrase") return phrasePage(me);
+  if (part === "notifications") return { title: t("Account"), content: [deferred(notificationSettings(me))] };
   return {
     title: t("Account"),
     content: [

@@ -13,7 +13,7 @@ import { threadsOf } from "../requests/conversations.js";
 import { addressOfReference } from "../requests/entry.js";
 import { receiptOf } from "../requests/receipt.js";
 import { referralsOf } from "../requests/referrals.js";
-import { requestRow, stateBox } from "../requests/rows.js";
+import { outOfDate, requestRow, stateBox } from "../requests/rows.js";
 import { decisionForm, replyEnvelope, stepButtons } from "../requests/steps.js";
 import { isOpen } from "../requests/task.js";
 import { referralTitle, subjectOf } from "../requests/words.js";
@@ -80,6 +80,7 @@ export async function page(me, patient = me.id, id) {
             "This patient checks new records first. Until then, only they or their guardian can read what carers and clinicians write here. Phone if it is urgent.",
           ),
         ),
+      screening?.withheld && threads.some(({ task }) => isOpen(task)) && outOfDate(),
       isIncomplete && callout("warn", t("Some records could not be opened, so messages may be missing.")),
       !referrals.isComplete && callout("warn", t("The referrals could not be checked.")),
       shown && (await conversationView(me, patient, shown, unread ?? [])),
@@ -87,11 +88,21 @@ export async function page(me, patient = me.id, id) {
       !shown &&
         !referral && [
           overview(me, patient, threads, referrals.tasks, unread ?? [], !isIncomplete && referrals.isComplete),
+          patient === me.id && deferred(referralsInChart(me)),
           card(t("New message"), deferred(composer(me, patient))),
         ],
       isRead && deferred(markSeen(me, chart, [...read, ...others]).then(() => undefined, noMarks)),
     ],
   };
+}
+
+/** Opening another person's chart would be logged as an access. @param {Session} me */
+async function referralsInChart(me) {
+  const [{ healthOf }, { hospitalReferrals }] = await Promise.all([
+    import("../health/load.js"),
+    import("../requests/hospital-referrals.js"),
+  ]);
+  return hospitalReferrals(await healthOf(me, me.id));
 }
 
 /** @param {Thread["conversation"]} conversation @returns {Thread} */
@@ -180,7 +191,7 @@ function bubblesOf(me, messages, unread) {
     const { record } = message;
     return h(
       "li",
-      { class: record.author === me.id && "own" },
+      { class: me.isOwn(record.author) && "own" },
       h(
         "div",
         { class: "actions" },

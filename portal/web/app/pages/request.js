@@ -75,13 +75,14 @@ async function recordNumberOf(me, patient) {
 /** @param {Session} me @param {string} id @param {Evidence} [evidence] */
 function nameOf(me, id, evidence) {
   const stated = evidence?.names[id];
-  return stated ? t("{name} (account ID {number})", { name: apart(stated), number: id }) : me.nameOf(id);
+  const name = stated || me.nameOf(id, undefined, t("The request does not give the name"));
+  return stated ? t("{name} (account ID {number})", { name: apart(name), number: id }) : name;
 }
 
 /** @param {Session} me @param {ApprovalRequest} request @param {Evidence} [evidence] @returns {[string, Child][]} */
 function people(me, { kind, patient, person, signatures, opened, secretUntil }, evidence) {
   const signed = signatures.map(({ by, org, at }, place) => {
-    const name = (place === 0 && at === opened && evidence?.proposer) || me.nameOf(by, org);
+    const name = (place === 0 && at === opened && evidence?.proposer) || me.nameOf(by, org, t("A member of staff"));
     return h("div", {}, `${apart(name)} · ${me.organisation(org)} · ${moment(at)}`);
   });
   const other = /guardian|block/i.test(kind)

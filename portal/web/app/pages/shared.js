@@ -34,7 +34,7 @@ export async function page(written) {
         "plain",
         t("The sender chose these records and may have written them. Download what you need: this page keeps no copy."),
       ),
-      await Promise.all(files.map((it) => fileCard(it.content))),
+      await Promise.all(files.map((file, index) => fileCard(file.content, files.length > 1 ? index + 1 : undefined))),
     );
   };
   filled(
@@ -107,14 +107,15 @@ function pasting() {
   });
 }
 
-/** @param {Bytes} file */
-async function fileCard(file) {
+/** @param {Bytes} file @param {number} [number] tells several files without a title apart */
+async function fileCard(file, number) {
+  const untitled = number ? t("Part {number}", { number }) : t("Health record");
   const resource = object(jsonIn(textOf(file)));
   const [only, ...more] =
     resource.resourceType === "DocumentReference" && Object.keys(resource).length === 3 ? list(resource.content) : [];
   const attachment = object(more.length ? undefined : only?.attachment);
   const [title, content] = [
-    text(attachment.title) || (resource.verifiableCredential ? t("Health credential") : t("Health record")),
+    text(attachment.title) || (resource.verifiableCredential ? t("Health credential") : untitled),
     attachment.data ? unbase64(text(attachment.data)) : file,
   ];
   const { shown, ending } = await shownOf(content, title);

@@ -1,6 +1,7 @@
 // The rows of a clinician's inbox for messages, questions, refills and corrections.
 
 import { h } from "../dom.js";
+import { screeningOf } from "../health/screening.js";
 import { messageBody, openMessages, whyNotWrite } from "../message.js";
 import { markSeen } from "../messages/unread.js";
 import { actions, buttonLink, callout, deferred, faint, onDemand, rows, tag } from "../parts.js";
@@ -9,6 +10,7 @@ import { moment, t } from "../texts.js";
 import { step } from "../visits/row.js";
 import { addressOfReference } from "./entry.js";
 import { markFinished } from "./pending.js";
+import { outOfDate } from "./rows.js";
 import { stepButtons } from "./steps.js";
 import { awaitsDecision, isOpen } from "./task.js";
 import { KIND_NAMES, sentenceOf, stateTag } from "./words.js";
@@ -49,10 +51,13 @@ function requestRow(me, request, records) {
     ),
     !isDerived && h("strong", { dir: "auto" }, subject),
     deferred(messagesOf(me, request)),
-    isOpen(task) && faint(sentenceOf(me, task)),
+    isOpen(task) && [faint(sentenceOf(me, task)), deferred(staleness(me, patient))],
     deferred(actionsOf(me, request, records)),
   );
 }
+
+/** A colleague's step is a record, and waits like any other. @param {Session} me @param {string} patient */
+const staleness = async (me, patient) => (await screeningOf(me, patient)).withheld && outOfDate();
 
 /** @param {Session} me @param {Waiting} request */
 async function messagesOf(me, { shown }) {

@@ -48,7 +48,8 @@ export async function pendingRequests(me, records) {
   // Without these marks the same records are only checked again.
   if (!stored || finished.length || others.length)
     await markFinished(me, records, finished, others, from).catch(() => {});
-  const longestFirst = (/** @type {Waiting} */ one, /** @type {Waiting} */ other) => one.task.since - other.task.since;
+  const longestFirst = (/** @type {Waiting} */ one, /** @type {Waiting} */ other) =>
+    (one.task.due ?? one.task.since) - (other.task.due ?? other.task.since);
   return {
     own: checked.flatMap((chart) => chart.own).sort(longestFirst),
     ofColleagues: checked.flatMap((chart) => chart.ofColleagues).sort(longestFirst),

@@ -24,3 +24,11 @@ export const requestRow = (me, patient, task, title, unread = 0) =>
 export const stateBox = (me, task, ...more) =>
   task.stage !== "informed" &&
   callout(toneOf(task), h("strong", {}, labelOf(task)), h("p", {}, sentenceOf(me, task)), ...more);
+
+export const outOfDate = () =>
+  callout(
+    "warn",
+    t(
+      "This may be out of date. New records wait until the patient has checked them, so a colleague may already have taken it over or answered.",
+    ),
+  );

@@ -16,7 +16,7 @@
  * @property {string} [owner] who has to act, or who did. Without one, it is addressed to all clinicians
  * @property {string[]} holders the clinicians in whose inbox it is
  * @property {boolean} needsPatient
- * @property {number} [due]
+ * @property {number} [due] when the patient was to have an answer. No hand-over changes it
  * @property {Cause} [cause]
  * @property {Stage} [decision] on a refill or a correction. It stays when the patient writes again
  * @property {string} [asked] the id of the patient's latest message
@@ -133,7 +133,9 @@ function applyQuestion(task, message) {
   }
   task.asked = record.id;
   // A reminder to the same clinician does not postpone the fallback.
-  if (!isOpen(task) || to !== task.owner) moveTo(task, "waiting", message, to);
+  if (isOpen(task) && to === task.owner) return;
+  moveTo(task, "waiting", message, to);
+  task.due = record.created + REPLY_DAYS * DAY_SECONDS;
 }
 
 /** @param {Task} task @param {Head} message @param {boolean} hasCrossed */
@@ -171,14 +173,15 @@ export const colleaguesOf = (team, owner) =>
 export function withFallback(task, team, now) {
   if (!isOpen(task)) return task;
   const { owner } = task;
-  const due = task.since + (task.stage === "taken" ? TAKEN_DAYS : REPLY_DAYS) * DAY_SECONDS;
-  const isOverdue = now >= due;
-  const changed = isOverdue ? Math.max(task.changed, due) : task.changed;
+  const fallsBack = task.since + (task.stage === "taken" ? TAKEN_DAYS : REPLY_DAYS) * DAY_SECONDS;
+  const isOverdue = now >= fallsBack;
+  const changed = isOverdue ? Math.max(task.changed, fallsBack) : task.changed;
+  // Each new owner gets their own time, but a chain of them must not keep the patient waiting.
+  const hasWaitedTooLong = now >= (task.due ?? task.since) + TAKEN_DAYS * DAY_SECONDS;
   if (!owner) {
     const cause = isOverdue ? "overdue" : undefined;
     return {
       ...task,
-      due,
       changed,
       cause,
       holders: team.clinicians,
@@ -188,17 +191,16 @@ export function withFallback(task, team, now) {
   let { cause } = task;
   if (!team.clinicians.includes(owner)) cause = team.isPartial ? "unchecked" : "gone";
   else if (isOverdue) cause ??= "overdue";
-  if (!cause) return { ...task, due, holders: [owner] };
+  if (!cause) return { ...task, holders: [owner], needsPatient: hasWaitedTooLong };
   const colleagues = colleaguesOf(team, owner);
   const keepsIt = cause === "overdue" || (cause === "passed" && !colleagues.length);
   // The colleagues get as long as the owner had. After that, waiting longer is unlikely to help.
-  const teamDue = cause === "passed" ? due : due + REPLY_DAYS * DAY_SECONDS;
+  const teamEnd = cause === "passed" ? fallsBack : fallsBack + REPLY_DAYS * DAY_SECONDS;
   return {
     ...task,
-    due: teamDue,
     changed,
     cause,
     holders: keepsIt ? [owner, ...colleagues] : colleagues,
-    needsPatient: !colleagues.length || now >= teamDue,
+    needsPatient: !colleagues.length || now >= teamEnd || hasWaitedTooLong,
   };
 }

@@ -108,8 +108,9 @@ function openSentences(me, { stage, owner, cause, holders, due = 0, needsPatient
   else if (cause) sentences.push(t("No colleague at that hospital has access to the chart."));
   else if (stage === "taken") sentences.push(t("{name} took it up on {day}.", values));
   else sentences.push(t("Sent to {name} on {day}.", values));
-  if (!needsPatient) sentences.push(t("An answer is due by {day}.", { day: day(due) }));
-  else if (me.role === "patient") sentences.push(t("Send it to someone else, or phone your hospital."));
+  if (me.now() >= due) sentences.push(t("An answer was due by {day}.", { day: day(due) }));
+  else if (!needsPatient) sentences.push(t("An answer is due by {day}.", { day: day(due) }));
+  if (needsPatient && me.role === "patient") sentences.push(t("Send it to someone else, or phone your hospital."));
   return sentences;
 }
 

@@ -2,6 +2,8 @@
 
 /** Most octets of a line, without its line break. */
 const LINE_OCTETS_MAX = 75;
+/** A day and two hours before the start. */
+const ALARMS = ["-P1D", "-PT2H"];
 
 /**
  * The UID follows from the visit's id, so importing a later file updates the earlier entry.
@@ -23,11 +25,21 @@ export function calendarFile({ id, start, end, summary, location, isCancelled },
     "CLASS:PRIVATE",
     `SEQUENCE:${isCancelled ? 1 : 0}`,
     `STATUS:${isCancelled ? "CANCELLED" : "CONFIRMED"}`,
+    ...(isCancelled ? [] : ALARMS.flatMap((trigger) => alarm(trigger, summary))),
     "END:VEVENT",
     "END:VCALENDAR",
   ];
   return lines.map((line) => `${folded(line)}\r\n`).join("");
 }
+
+/** @param {string} trigger @param {string} summary */
+const alarm = (trigger, summary) => [
+  "BEGIN:VALARM",
+  "ACTION:DISPLAY",
+  `DESCRIPTION:${escaped(summary)}`,
+  `TRIGGER:${trigger}`,
+  "END:VALARM",
+];
 
 /** @param {number} seconds */
 const utc = (seconds) => new Date(1000 * seconds).toISOString().replace(/[-:]|\.\d+/g, "");

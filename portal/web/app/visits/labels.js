@@ -1,13 +1,15 @@
 // Times and fees as text. Times are in the browser's time zone, and name it.
 
 import { grouped } from "../../../../sdk/javascript/src/health/chart.js";
-import { locale, money, t } from "../texts.js";
+import { locale, moment, money, t } from "../texts.js";
 
 /** @import { FreeSlot, Invoice } from "../model.js" */
 /** @typedef {{ start: number, end: number }} Period */
 
 const DAYS = new Intl.DateTimeFormat(locale, { dateStyle: "full" });
 const TIMES = new Intl.DateTimeFormat(locale, { hour: "numeric", minute: "2-digit", timeZoneName: "short" });
+
+export const WEEKDAYS = new Intl.DateTimeFormat(locale, { weekday: "long" });
 
 export const TIME_ZONE = TIMES.resolvedOptions().timeZone.replaceAll("_", " ");
 
@@ -19,6 +21,9 @@ export const timeOf = ({ start }) => TIMES.format(1000 * start);
 
 /** @param {Period} period */
 export const whenOf = (period) => `${dayOf(period)}, ${timeOf(period)}`;
+
+/** The short form, for Home. @param {Period} period */
+export const momentOf = ({ start }) => `${WEEKDAYS.format(1000 * start)}, ${moment(start)}`;
 
 /** @param {Period} period */
 const minutesOf = ({ start, end }) => Math.ceil((end - start) / 60);

@@ -12,7 +12,7 @@ import { documentList } from "../../health/document-rows.js";
 import { healthOf } from "../../health/load.js";
 import { section, topicLinks } from "../../health/sections.js";
 import { checkAuthors, confirmationsOf } from "../../identity/evidence.js";
-import { actions, buttonLink, callout, empty, folded, link } from "../../parts.js";
+import { actions, buttonLink, callout, deferred, empty, folded, link, onDemand } from "../../parts.js";
 import { referralForm } from "../../referrals.js";
 import { all, grantsFrom, randomId } from "../../sdk.js";
 import { searchBox } from "../../search/box.js";
@@ -57,7 +57,7 @@ export async function page(me, patient, part = "") {
       callout("warn", t("The patient shared selected records with you, so this may not be their whole chart.")),
     ...(mayRead ? await chartPane(health, topic) : [noAccess(me, patient)]),
   ];
-  const referring = mayRead && folded(t("Refer to a colleague"), referralForm(me, own));
+  const referring = mayRead && onDemand(t("Refer to a colleague"), () => deferred(referralForm(health, own)), "card");
   const tools = [
     part === "refer" && referring && Object.assign(referring, { open: true }),
     writing,

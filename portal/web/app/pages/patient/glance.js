@@ -1,17 +1,19 @@
 // Home's glance at a patient's health: the next visit, the latest results, and the medicines.
 
-import { unlessOlderPeer } from "../../../../../sdk/javascript/src/health/refusals.js";
 import { h } from "../../dom.js";
-import { appointmentsOf, bookingTag, startOf, whenBooked } from "../../health/appointments.js";
+import { ownSchedule } from "../../feed/visits.js";
+import { appointmentsOf, bookingTag, movedFrom, startOf, whenBooked } from "../../health/appointments.js";
 import { shownName } from "../../health/names.js";
 import { gapsIn } from "../../health/notices.js";
-import { flagOf } from "../../health/tags.js";
+import { ageTag, flagOf } from "../../health/tags.js";
 import { medicationsOf, TOPICS } from "../../health/topics.js";
 import { dateOf, headline, SHORT_CHARS_MAX } from "../../health/values.js";
 import { actions, buttonLink, faint, link, panel, row, rows } from "../../parts.js";
-import { apart, moment, t, writtenDay } from "../../texts.js";
-import { isUpcoming, scheduleOf } from "../../visit.js";
+import { apart, t, writtenDay } from "../../texts.js";
+import { isUpcoming } from "../../visit.js";
+import { momentOf } from "../../visits/labels.js";
 import { locationText } from "../../visits/locations.js";
+import { movesOf } from "../../visits/moves.js";
 import { MODES, said } from "../../words.js";
 
 /** @import { Health } from "../../health/load.js" */
@@ -27,12 +29,19 @@ export const glance = async (health) =>
 
 /** @param {Health} health */
 async function nextVisits(health) {
-  const bookedHere = await portalVisits(health).catch(() => undefined);
+  const [bookedHere, moves] = await Promise.all([
+    portalVisits(health).catch(() => undefined),
+    movesOf(health).catch(() => undefined),
+  ]);
   const bookedByHospitals = appointmentsOf(health)
     .filter((entry) => entry.statusCode !== "cancelled")
     .map((entry) => ({
       start: startOf(entry),
-      row: row(h("strong", {}, whenBooked(entry)), [apart(entry.name), apart(entry.booking.place)], bookingTag(entry)),
+      row: row(
+        h("strong", {}, whenBooked(entry)),
+        [apart(entry.name), apart(entry.booking.place), movedFrom(moves?.get(entry))],
+        bookingTag(entry),
+      ),
     }));
   const next = [...(bookedHere ?? []), ...bookedByHospitals].sort((a, b) => a.start - b.start).slice(0, VISITS_SHOWN);
   const isComplete = bookedHere !== undefined && gapsIn(health, /^(Appointment|Encounter)/).length === 0;
@@ -46,13 +55,14 @@ async function nextVisits(health) {
 }
 
 /** @param {Health} health */
-async function portalVisits({ me }) {
-  const schedule = (await scheduleOf(me).catch(unlessOlderPeer)) ?? [];
+async function portalVisits(health) {
+  const { me } = health;
+  const schedule = await ownSchedule(health);
   const next = schedule.filter((visit) => isUpcoming(me, visit)).slice(0, VISITS_SHOWN);
   const described = next.map(async (visit) => {
     const address = visit.mode === "in-person" && (await locationText(me, visit));
     const details = [apart(me.nameOf(visit.practitioner, visit.org)), apart(address || said(MODES, visit.mode))];
-    return { start: visit.start, row: row(h("strong", {}, moment(visit.start)), details) };
+    return { start: visit.start, row: row(h("strong", {}, momentOf(visit)), details) };
   });
   return Promise.all(described);
 }
@@ -61,21 +71,24 @@ async function portalVisits({ me }) {
 function latestResults({ chart }) {
   const dayOf = (/** @type {Entry} */ entry) => dateOf(entry).slice(0, 10);
   const results = chart.results
-    .flatMap((series) => series.latest.find((entry) => entry.isAbnormal) ?? series.latest[0])
+    .flatMap((series) => series.latest)
     .filter((entry) => entry.value && !entry.isAnswer && dateOf(entry))
     .sort((a, b) => dayOf(b).localeCompare(dayOf(a)) || Number(b.isAbnormal) - Number(a.isAbnormal));
+  const tests = [...Map.groupBy(results, (entry) => shownName(entry).toLowerCase()).values()];
   return (
     results.length > 0 &&
     panel(
       { icon: TOPICS.results.icon, title: t("Latest results"), more: link("#/health/results", t("All results")) },
-      rows(results.slice(0, RESULTS_SHOWN), resultRow, ""),
+      rows(tests.slice(0, RESULTS_SHOWN), resultRow, ""),
     )
   );
 }
 
-/** A text that is cut could say the opposite, so a long one is left to its own page. @param {Entry} entry */
-function resultRow(entry) {
-  const value = headline(entry).join(" ").trim();
+/** A text that is cut could say the opposite, so a long one is left to its own page. @param {Entry[]} results of one test */
+function resultRow(results) {
+  const [entry] = results;
+  const ofSameTime = results.filter((other) => dateOf(other) === dateOf(entry));
+  const value = [...new Set(ofSameTime.map((result) => headline(result).join(" ").trim()))].join("; ");
   const shown = value.length <= SHORT_CHARS_MAX && h("strong", { dir: "auto" }, value);
   return row(h("bdi", {}, shownName(entry)), [writtenDay(dateOf(entry))], shown, flagOf(entry));
 }
@@ -85,7 +98,9 @@ function medicines({ chart }) {
   const current = medicationsOf(chart).current.filter(
     (entry) => entry.statusCode === "active" && !entry.isDenial && !entry.isProposal && !entry.hasRunOut,
   );
-  const names = [...new Set(current.map(shownName))];
+  const isDoubted = (/** @type {Entry} */ entry) => Number(Boolean(ageTag(entry)));
+  current.sort((one, other) => isDoubted(one) - isDoubted(other));
+  const names = [...Map.groupBy(current, shownName)];
   const rest = names.length - MEDICINES_SHOWN;
   return (
     names.length > 0 &&
@@ -95,7 +110,7 @@ function medicines({ chart }) {
         title: t("Active medications"),
         more: link("#/health/medications", t("All medications")),
       },
-      rows(names.slice(0, MEDICINES_SHOWN), (name) => row(h("bdi", {}, name), []), ""),
+      rows(names.slice(0, MEDICINES_SHOWN), ([name, [entry]]) => row(h("bdi", {}, name), [], ageTag(entry)), ""),
       rest > 0 && faint(t("and {count} more", { count: rest })),
     )
   );

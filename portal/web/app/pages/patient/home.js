@@ -40,7 +40,7 @@ export async function page(me) {
 /** @param {Health} health */
 async function feed(health) {
   const [{ feedOf }, { feedPanels }] = await Promise.all([import("../../feed/index.js"), import("../../feed/view.js")]);
-  return feedPanels(health.me, await feedOf(health.me, health));
+  return feedPanels(health, await feedOf(health.me, health));
 }
 
 /** @param {Health} health */

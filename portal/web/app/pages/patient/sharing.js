@@ -6,14 +6,13 @@ import { circlesOf } from "../../circles.js";
 import { filled, h } from "../../dom.js";
 import { box, button, choice, form, typedIn } from "../../forms.js";
 import { given } from "../../grant.js";
-import { contentsOf } from "../../health/contents.js";
-import { isSynchronised } from "../../hiding/records.js";
 import { entriesBetween } from "../../log-pages.js";
-import { card, deferred, faint, folded, onDemand, row, rows, tiles } from "../../parts.js";
-import { ended, inForce, permissionRow } from "../../permissions.js";
+import { card, deferred, faint, folded, onDemand, row, tiles } from "../../parts.js";
+import { ended, inactiveAmong, inForce, permissionList } from "../../permissions.js";
 import { all, randomId } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { staffPicker } from "../../staff.js";
+import { syncAccounts } from "../../sync-accounts.js";
 import { day, t } from "../../texts.js";
 import { downtimeCopies } from "./downtime-copies.js";
 import { emergencySetting } from "./emergency-setting.js";
@@ -38,7 +37,7 @@ export async function page(me) {
     writing(me),
   ]);
   const lasting = inForce(me, grants);
-  const systems = await syncAccounts(me, chart, grants);
+  const [systems, inactive] = await Promise.all([syncAccounts(me, chart, grants), inactiveAmong(me, lasting)]);
   // Readers get the keys that they lack. After a failure, the next visit or sign-in tries again.
   setTimeout(() => location.hash === "#/sharing" && me.person.records.deliverKeys().catch(() => {}), DELIVERY_DELAY_MS);
   return {
@@ -53,13 +52,13 @@ export async function page(me) {
       ]),
       card(
         t("Who has access"),
-        rows(lasting, (it) => grantRow(me, it, lasting), t("You have not shared your chart with anyone.")),
+        permissionList(me, lasting, inactive, endingOf(me), t("You are not sharing your chart with anyone.")),
         deferred(mandateRows(me).then((shown) => shown.length > 0 && h("ul", { class: "rows" }, shown))),
         lasting.some((it) => it.effect === "permit") &&
           faint(t("Revoking access also stops that person from adding records and sending you messages.")),
       ),
       deferred(downtimeCopies(me)),
-      card(t("Share with a clinician"), granting(me, chart.filter(isDocument), lasting, systems)),
+      card(t("Share with a clinician"), granting(me, chart.filter(isDocument), lasting, systems.union(inactive))),
       folded(t("Block a clinician"), shuttingOut(me)),
       onDemand(t("Emergency access"), () => deferred(emergencySetting(me)), "card"),
       folded(t("Let a hospital add records"), writers),
@@ -68,14 +67,11 @@ export async function page(me) {
   };
 }
 
-/** @param {Session} me @param {Grant} grant @param {Grant[]} lasting */
-function grantRow(me, grant, lasting) {
-  const { consent } = me.person;
-  return permissionRow(me, grant, lasting, {
-    endAccess: (id) => consent.endAccess(id, circlesOf(me)),
-    revoke: (it) => consent.revoke(it),
-  });
-}
+/** @param {Session} me @returns {import("../../permissions.js").Ending} */
+const endingOf = (me) => ({
+  endAccess: (id) => me.person.consent.endAccess(id, circlesOf(me)),
+  revoke: (grant) => me.person.consent.revoke(grant),
+});
 
 /** Also for a clinician of the own hospital, who needs no permission to file records. @param {Session} me */
 const shuttingOut = (me) =>
@@ -106,28 +102,13 @@ async function mandateRows(me) {
     );
 }
 
-/**
- * The accounts that the patient knows only as the writers of a synchronisation. One may also be a person's, so a search still finds it.
- * @param {Session} me @param {Listed[]} chart @param {Grant[]} grants
- */
-async function syncAccounts(me, chart, grants) {
-  const registrations = chart.filter((record) => record.card?.kind === "patient" && record.status === "active");
-  const contents = await contentsOf(me, registrations);
-  const synchronised = registrations.filter((record) => isSynchronised(contents.get(record.id)?.content));
-  const sources = new Set(synchronised.map((record) => record.card?.source));
-  const accounts = new Set(synchronised.map((record) => record.author));
-  for (const record of chart) if (!sources.has(record.card?.source)) accounts.delete(record.author);
-  for (const { grantee } of grants) if ("subject" in grantee) accounts.delete(grantee.subject ?? "");
-  return accounts;
-}
-
-/** @param {Session} me @param {Listed[]} documents @param {Grant[]} lasting @param {Set<string>} systems */
-function granting(me, documents, lasting, systems) {
+/** @param {Session} me @param {Listed[]} documents @param {Grant[]} lasting @param {Set<string>} unlisted */
+function granting(me, documents, lasting, unlisted) {
   const hidden = documents.filter((it) => it.hidden || it.status !== "active").length;
   const preview = h("p", { class: "notice", role: "status" });
   const untilOf = (/** @type {Typed} */ typed) => me.now() + DAY_SECONDS * Number(typed.text("days"));
   const fields = [
-    ...staffPicker(me, t("Clinician"), () => me.staff("practitioner"), systems),
+    ...staffPicker(me, t("Clinician"), () => me.staff("practitioner"), unlisted),
     choice(
       t("Duration"),
       "days",

@@ -15,6 +15,7 @@ import { moment, money, t } from "../../texts.js";
 import { cost, isCurrent, isOpen, isUpcoming, OFF, timingOf, visitsAddress, visitsOf, watch } from "../../visit.js";
 import { bookingPage, cancelVisit, movingPage } from "../../visits/booking.js";
 import { depositOf } from "../../visits/labels.js";
+import { movesOf } from "../../visits/moves.js";
 import { confirmVisit, isRefundable, refund } from "../../visits/pools.js";
 import { addReason, reasonFields, reasonLine, shareReason } from "../../visits/reason.js";
 import { requestPage } from "../../visits/requesting.js";
@@ -39,6 +40,7 @@ export async function visitsPage(me, patient, part, ...rest) {
     visitsOf(me, patient, 0),
     healthOf(me, patient).catch(() => undefined),
   ]);
+  const moves = health && (await movesOf(health).catch(() => undefined));
   const waiting = requests.filter((it) => it.status === "open");
   // A doctor's cancellation stays at the top until its time has passed, so that it is not missed.
   const isAtTop = (/** @type {Visit} */ it) => isCurrent(me, it) || (it.status === "released" && it.end > me.now());
@@ -53,7 +55,7 @@ export async function visitsPage(me, patient, part, ...rest) {
       ),
       watch(
         me,
-        card(isOwn ? t("Your visits") : t("Upcoming visits"), upcoming(me, current, health)),
+        card(isOwn ? t("Your visits") : t("Upcoming visits"), upcoming(me, current, health, moves)),
         visits,
         patient,
         0,
@@ -69,13 +71,13 @@ export async function visitsPage(me, patient, part, ...rest) {
   };
 }
 
-/** Visits that were booked here and by hospitals, in one list. @param {Session} me @param {Visit[]} visits @param {Health} [health] absent if the chart did not load */
-function upcoming(me, visits, health) {
+/** Visits that were booked here and by hospitals, in one list. @param {Session} me @param {Visit[]} visits @param {Health} [health] absent if the chart did not load @param {Awaited<ReturnType<typeof movesOf>>} [moves] */
+function upcoming(me, visits, health, moves) {
   const booked = health
     ? appointmentsOf(health).map((it) => ({
         at: startOf(it),
         isOff: it.statusCode === "cancelled",
-        row: () => appointmentRow(health, it),
+        row: () => appointmentRow(health, it, moves?.get(it)),
       }))
     : [];
   const both = [

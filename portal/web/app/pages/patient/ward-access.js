@@ -7,7 +7,7 @@ import { h } from "../../dom.js";
 import { button, form } from "../../forms.js";
 import { screeningOf } from "../../health/screening.js";
 import { actions, faint, link, panel, row, rows } from "../../parts.js";
-import { inForce, permissionRow } from "../../permissions.js";
+import { inactiveAmong, inForce, permissionList } from "../../permissions.js";
 import { all, randomId } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { staffPicker } from "../../staff.js";
@@ -69,7 +69,7 @@ export async function permissionsOf(me, guardianship) {
   };
   return panel(
     { icon: "shield", title: t("Who else has access") },
-    rows(lasting, (it) => permissionRow(me, it, lasting, ending), t("No one else has been given access.")),
+    permissionList(me, lasting, await inactiveAmong(me, lasting), ending, t("No one else has been given access.")),
     actsAlone(guardianship, "records") &&
       h("details", {}, h("summary", {}, t("Share with a clinician")), sharing(me, guardianship, lasting)),
   );
