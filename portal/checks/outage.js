@@ -29,7 +29,7 @@ await check(async (stage) => {
 
   await stage.net.run("network", "up", "--detach");
   await patient.click("Sharing");
-  await patient.sees("You have not shared your chart with anyone.");
+  await patient.sees("You are not sharing your chart with anyone.");
   await assert.rejects(open(), { class: "PERMISSION_DENIED" });
   return "with her hospital's peer down, a patient signed in on a new device and revoked; the doctor stayed refused";
 });

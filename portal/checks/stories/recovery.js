@@ -36,6 +36,11 @@ export async function recovery(stage) {
   await (await patient.go("#/recover")).sees("Your earlier records are now in this account.");
   await patient.misses("stay locked");
   await (await patient.click("Open my chart")).sees("Penicillin");
+  await (await patient.go("#/")).sees("your doctors cannot read them until you share your chart again");
+  await (await patient.click("What else has changed")).sees("What you need to set up again");
+  await (await patient.go("#/insurance")).sees("cover that is recorded for your earlier account cannot be shown");
+  await (await patient.go("#/activity")).sees("Your earlier account");
+  await patient.misses("linked patient account");
   await find(desk, NUMBER);
   await desk.click("Undo confirmation");
   const id = await numberOf(patient);

@@ -117,7 +117,7 @@ async function accessRequest({ alice, doctor }) {
   await alice.sees("doctor-a has access until");
   await alice.click("Revoke access", "doctor-a");
   await alice.click("Unblock");
-  await alice.sees("You have not shared your chart with anyone.");
+  await alice.sees("You are not sharing your chart with anyone.");
 }
 
 async function emergencyRole({ stage, alice, registrar, second }) {

@@ -8,8 +8,9 @@ import { unlessOlderPeer } from "../../../sdk/javascript/src/health/refusals.js"
 import { ownKeys } from "./bills/keys.js";
 import { paymentNotes } from "./bills/notes.js";
 import { circlesOf, ifEntered } from "./circles.js";
-import { billedMoney, isFinal } from "./claim.js";
+import { billedMoney, claimName, isFinal } from "./claim.js";
 import { all } from "./sdk.js";
+import { day, t } from "./texts.js";
 
 /** @import { Channel, ClaimEntry, ClaimExplanation, Options, PaymentPlan, StatedLine } from "./model.js" */
 /** @import { Person } from "./sdk.js" */
@@ -97,6 +98,15 @@ async function explained(bill, keys, failed) {
     return bill;
   }
 }
+
+/** The claim's number is encrypted with its amounts, and the hospital does not know a bill by its ledger id. @param {Session} me @param {Bill} bill */
+export const billName = (me, { claim, explanation }) =>
+  explanation
+    ? claimName(claim, explanation)
+    : t("Bill from {organisation}, submitted on {day}", {
+        organisation: me.organisation(claim.provider),
+        day: day(claim.submitted),
+      });
 
 /** If the insurer pays the patient, she owes the hospital that share too. @param {ClaimExplanation} explanation */
 export const shareOf = ({ entry, totals }) =>

@@ -41,7 +41,7 @@ export function trailRow(me, entry, title, owner) {
 
 /** A duplicate's log also has entries of the account that it was linked to. @param {Session} me @param {LoggedAction} entry @param {string} [owner] of the log */
 export function actorName(me, { actor, org, patient }, owner = me.role === "patient" ? me.id : actor) {
-  if (actor !== patient || actor === me.id) return me.nameOf(actor, org);
+  if (actor !== patient || me.isOwn(actor)) return me.nameOf(actor, org);
   return actor === owner ? t("The patient") : t("The holder of a linked patient account");
 }
 

@@ -26,7 +26,10 @@ export function claimTable(me, bills) {
     const why = hasReasons ? reasonsText(explanation.lines.flatMap((it) => it.reasons)) : explanation?.reason;
     return [
       [
-        link(`#/bill/${claim.id}`, (explanation && serviceDates(explanation)) || day(claim.submitted)),
+        link(
+          `#/bill/${claim.id}`,
+          (explanation && serviceDates(explanation)) || t("Submitted on {day}", { day: day(claim.submitted) }),
+        ),
         deferred(linesOf(bill).then((it) => small(it ? serviceNames(it).join(", ") : unreadable(bill)))),
         small(`${me.nameOf(claim.practitioner)} · ${me.organisation(claim.provider)}`),
       ],
@@ -45,6 +48,11 @@ export function claimTable(me, bills) {
 export const linesOf = async ({ there, claim, hasRecord }) =>
   hasRecord ? (await recordOf(there, claim).catch(() => undefined))?.lines : undefined;
 
+export const earlierAmounts = () =>
+  t(
+    "The amounts of your earlier account's bills are encrypted for its key, so they cannot be shown here. You may still owe money for them. Ask the hospital for a copy, with what is left to pay.",
+  );
+
 /** @param {Bill} bill */
 export function unreadable({ hasRecord, isLinked }) {
   if (isLinked) return t("A bill of your earlier account. Ask the hospital for a copy.");
@@ -53,7 +61,8 @@ export function unreadable({ hasRecord, isLinked }) {
 
 /** @param {Bill} bill */
 function insurerPaid(bill) {
-  if (!bill.explanation) return bill.claim.remitted ? unknown() : faint(t("Nothing so far"));
+  if (!bill.explanation)
+    return bill.claim.remitted ? faint(t("Settled, amount not known")) : faint(t("Nothing so far"));
   const { paid, overpaid, totals, currency } = bill.explanation;
   const isPending = isFinal(bill) && totals.insurer > paid;
   return [

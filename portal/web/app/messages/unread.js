@@ -16,7 +16,7 @@ export function incoming(me, records) {
   const staff = new Set(me.directory.staff.map((it) => it.id));
   return records.filter(
     ({ author, owner, status }) =>
-      status === "active" && author !== me.id && (me.role === "patient" || author === owner || !staff.has(author)),
+      status === "active" && !me.isOwn(author) && (me.role === "patient" || author === owner || !staff.has(author)),
   );
 }
 

@@ -51,7 +51,11 @@ function patientHelp() {
     ["#/messages", t("Ask your doctor a question"), t("For anything that can wait a few days.")],
     ["#/health", t("Report a mistake in your chart"), t("Open the entry under Health, and report it from there.")],
     ["#/health/medications", t("Ask for more of a medicine"), t("Each current prescription has a button for it.")],
-    ["#/insurance", t("Ask about a bill"), t("Each bill says whom to ask, and has a receipt.")],
+    [
+      "#/insurance",
+      t("Ask about a bill"),
+      t("Each bill says whom to ask. It has a receipt once the insurer has decided."),
+    ],
     ["#/sharing", t("Decide who can read your chart"), t("You can also see who has looked.")],
   ];
   return [

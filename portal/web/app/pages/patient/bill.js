@@ -1,10 +1,10 @@
 // One claim, line by line: billed, insurer paid, you owe, and why.
 
-import { linesOf, owed, unreadable } from "../../bills/claims.js";
+import { earlierAmounts, linesOf, owed, unreadable } from "../../bills/claims.js";
 import { howToPay } from "../../bills/paying.js";
 import { whomToAsk } from "../../bills/questions.js";
-import { billsOf } from "../../bills.js";
-import { claimName, isFinal, serviceNames } from "../../claim.js";
+import { billName, billsOf } from "../../bills.js";
+import { isFinal, serviceNames } from "../../claim.js";
 import { claimFacts, historyCard, lineTable } from "../../claims/explanation.js";
 import { h } from "../../dom.js";
 import { actions, buttonLink, callout, card, faint, link } from "../../parts.js";
@@ -18,14 +18,14 @@ export async function page(me, id, part) {
   if (part === "receipt") return (await import("../../bills/receipt.js")).receiptPage(me, found, id);
   const bill = found.bills.find((it) => it.claim.id === id);
   if (!bill) throw new Mistake(t("The bill could not be opened."));
-  const [{ claim, explanation }, lines] = [bill, await linesOf(bill)];
+  const [{ explanation }, lines] = [bill, await linesOf(bill)];
   const help = isFinal(bill)
     ? t(
         "You pay the deductible each benefit year before the insurer contributes. Coinsurance is your percentage of the rest. You do not owe amounts that are written off.",
       )
     : t("Your share appears here when the insurer has decided.");
   return {
-    title: claimName(claim, explanation),
+    title: billName(me, bill),
     wide: true,
     content: [
       actions(
@@ -51,7 +51,12 @@ export async function page(me, id, part) {
             ),
             historyCard(me, explanation),
           ]
-        : callout("warn", t("The amounts of this claim are not available here. Ask the insurer for them.")),
+        : callout(
+            "warn",
+            bill.isLinked
+              ? earlierAmounts()
+              : t("The amounts of this claim are not available here. Ask the insurer for them."),
+          ),
       whomToAsk(me, bill),
     ],
   };

@@ -1,9 +1,10 @@
 // A patient's bills: what is owed, and for what.
 
 import { insurerAccess } from "../../bills/access.js";
-import { claimTable } from "../../bills/claims.js";
+import { claimTable, earlierAmounts } from "../../bills/claims.js";
 import { billsOf, instalmentsOf, isAgreed, totalOf } from "../../bills.js";
 import { benefitFacts } from "../../claims/explanation.js";
+import { hasEarlierAccount } from "../../closure.js";
 import { h } from "../../dom.js";
 import { longTable } from "../../long-table.js";
 import { buttonLink, callout, deferred, empty, faint, link, panel, tag } from "../../parts.js";
@@ -41,24 +42,29 @@ export async function page(me) {
 }
 
 /** @param {Session} me @param {Bills} found */
-async function cover(me, { benefits, bills, hasFailed }) {
+async function cover(me, { benefits, hasFailed }) {
   const covers = await benefits();
   if (covers.length) return covers.map((it) => benefitFacts(me, it));
   if (hasFailed) return faint(t("Not known"));
-  if (bills.some((bill) => bill.isLinked))
-    return faint(t("The cover of your earlier account cannot be shown here. Ask your insurer to enrol this account."));
+  if (await hasEarlierAccount(me))
+    return faint(
+      t(
+        "Your insurance has not changed, but cover that is recorded for your earlier account cannot be shown here. For new bills, connect your insurer below, and ask it to enrol this account.",
+      ),
+    );
   return faint(t("No insurance cover is recorded for this account today. If you are insured, ask your insurer."));
 }
 
 /** @param {Bills} found @param {number} now */
 function totalCard(found, now) {
   const { amounts, isIncomplete } = totalOf(found, now);
-  const none = isIncomplete ? t("Not known yet") : t("Nothing to pay");
+  const none = isIncomplete ? t("Not known") : t("Nothing to pay");
   return panel(
     { icon: "wallet", title: t("Amount you owe") },
     h("p", { class: "figure" }, amounts.join(" + ") || none),
     found.plans.filter(isAgreed).flatMap((it) => feeNotes(it, now)),
     isIncomplete && faint(t("Bills for which your share is not known are not included.")),
+    found.bills.some((bill) => bill.isLinked) && callout("warn", earlierAmounts()),
   );
 }
 
