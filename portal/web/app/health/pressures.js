@@ -90,7 +90,7 @@ function pairedSeries(upper, lower) {
 }
 
 /** @param {Series[]} all */
-export function withPairedPressures(all) {
+function withPairedPressures(all) {
   const [uppers, lowers] = PRESSURES.map((pattern) => all.filter((series) => measures(series, pattern)));
   /** @type {Map<Series, Series[]>} */
   const replaced = new Map();
