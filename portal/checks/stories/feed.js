@@ -1,6 +1,7 @@
 // Each kind of record and request arrives in a patient's feed, and leaves it when it has been dealt with.
 
 import assert from "node:assert/strict";
+import { mkdirSync } from "node:fs";
 import { randomId, utf8 } from "../../../sdk/javascript/src/index.js";
 import { bundle, newUser, share, store, userOf } from "../people.js";
 import { allergy, condition, daysAhead, note, PDF, prescription, result } from "../resources.js";
@@ -135,18 +136,24 @@ async function referrals({ owner, doctor, patient }) {
 }
 
 /** A reminder stays until the visit, so this comes last. */
-async function movedVisit({ owner, doctor, patient }) {
-  const on = (days) =>
-    bundle({
-      resourceType: "Appointment",
-      id: "heart",
-      status: "booked",
-      description: "Heart clinic",
-      start: `${daysAhead(days)}T09:00:00Z`,
-    });
-  await store(doctor, owner, on(8), { title: "A booking" });
+async function movedVisit({ stage, patient }) {
+  const { net } = stage;
+  await newUser(stage, "feed-system", "practitioner");
+  await net.run("consent", "allow-writing", "HospitalA", "--as", "feed-patient");
+  mkdirSync(`${net.root}/feed-export`);
+  const patients = net.file("feed-patients.csv", "feed-patient,Patient/1\n");
+  const book = (days) => {
+    const visit = { resourceType: "Appointment", id: "heart", status: "booked", description: "Heart clinic" };
+    const resources = [
+      { resourceType: "Patient", id: "1" },
+      { ...visit, start: `${daysAhead(days)}T09:00:00Z`, participant: [{ actor: { reference: "Patient/1" } }] },
+    ];
+    net.file("feed-export/all.ndjson", resources.map((resource) => JSON.stringify(resource)).join("\n"));
+    return net.run("sync", "feed-export", "--patients", patients, "--name", "feed", "--once", "--as", "feed-system");
+  };
+  await book(8);
   await follow(patient, "Heart clinic");
-  await store(doctor, owner, on(2), { title: "The booking again" });
+  await book(2);
   await (await patient.go("#/")).sees("Moved: Heart clinic is now on", "Moved from", "Reminder: your visit on");
   assert.match(await patient.page.title(), /^\(2\) Home/);
   await (await patient.go("#/visits")).sees("Moved from");
