@@ -51,6 +51,8 @@ test("coded fields that the instruction already says are not repeated", async ()
   );
   await checkDose({ text: "1 tablet PO BID", ...dose(5, "mg"), ...every(2, 1, "d"), ...oral }, "1 tablet PO BID");
   await checkDose({ text: "200mg every 8 hours", ...dose(200, "MG"), ...every(3, 1, "d") }, "200mg every 8 hours");
+  await checkDose({ text: "1 g intravenously", route: { text: "IV" } }, "1 g intravenously");
+  await checkDose({ text: "20 units", route: { text: "Subcutaneous route" } }, "20 units · under the skin");
   await checkDose({ text: "100 mcg", ...dose(0.1, "mg") }, "100 mcg");
   await checkDose({ text: "1/2 tablet prn", ...dose(0.5, "tablet"), asNeededBoolean: true }, "1/2 tablet prn");
   await checkDose(

@@ -26,6 +26,13 @@ const FREQUENCY_FIELDS = ["frequency", "frequencyMax", "period", "periodMax", "p
 const LIMIT_FIELDS = ["maxDosePerPeriod", "maxDosePerAdministration", "maxDosePerLifetime"];
 const ORAL = /^(oral(ly| route| use)?|po|by mouth|swallow, oral|oraal|orale anwendung)$/i;
 const ORAL_CODE = "26643006";
+/** How sources and instructions name other common routes, and the everyday words. @type {[RegExp, RegExp, string][]} */
+const ROUTES = [
+  [/^(subcutaneous|sc|subq)$/i, /\b(subcutaneous(ly)?|sc|subq|under the skin)\b/i, t("under the skin")],
+  [/^(intravenous|iv)$/i, /\b(intravenous(ly)?|iv|vein)\b/i, t("into a vein")],
+  [/^(intramuscular|im)$/i, /\b(intramuscular(ly)?|muscle)\b/i, t("into a muscle")],
+  [/^cutaneous$/i, /\b(topical(ly)?|skin)\b/i, t("on the skin")],
+];
 
 /** One for each step. @param {Fhir} resource @param {string} name of the medicine @param {Words} words @returns {Dose[]} */
 export function shortDoses(resource, name, words) {
@@ -175,7 +182,9 @@ function routeOf({ route }, said, words) {
   if (ORAL.test(name) || texts(route, "coding.code").includes(ORAL_CODE))
     return /\b(oral(ly)?|po|by mouth)\b/i.test(said) ? "" : t("by mouth");
   const stem = name.replace(/ (route|use)$/i, "");
-  return isOnlyCode(name) || mentions(said, `${stem}ly`) || mentions(said, stem) ? "" : name;
+  if (isOnlyCode(name) || mentions(said, `${stem}ly`) || mentions(said, stem)) return "";
+  const [, inInstruction, plain = name] = ROUTES.find(([names]) => names.test(stem)) ?? [];
+  return inInstruction?.test(said) ? "" : plain;
 }
 
 /** @param {Fhir} value @param {string[]} fields @returns {Fhir} */
