@@ -38,6 +38,6 @@ async function openAll(me, records, purpose) {
   /** @type {Map<string, Opened>} */
   const all = new Map();
   for await (const result of me.person.records.openMany(records, purpose))
-    all.set(result.id, result.error ? { error: result.error } : { content: result.content });
+    all.set(result.id, result.error ? { error: result.error } : { content: result.reading ?? result.content });
   return all;
 }

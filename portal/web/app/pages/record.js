@@ -29,10 +29,14 @@ export async function page(me, id, how) {
   const purpose = how === "emergency" ? "ETREAT" : me.purpose;
   // Who is permitted and gets no key still sees what it is, and its patient can hide or erase it.
   let isLost = false;
-  const { record: entry, content } = await me.person.records.open(id, purpose).catch(async (error) => {
+  const {
+    record: entry,
+    content,
+    reading,
+  } = await me.person.records.open(id, purpose).catch(async (error) => {
     isLost = error.code === "CR-VLT-029";
     if (!isLost && (error.code !== "CR-VLT-031" || error.class !== "NOT_FOUND")) throw error;
-    return { record: await me.contracts.records.get(id, purpose), content: undefined };
+    return { record: await me.contracts.records.get(id, purpose), content: undefined, reading: undefined };
   });
   /** @type {Listed[]} */
   const [record] = how === "emergency" ? [entry] : await me.withCards([entry]);
@@ -64,7 +68,7 @@ export async function page(me, id, how) {
     content: [
       patient && [...patient.warnings, h("h2", { dir: "auto" }, title)],
       marks.some(Boolean) && actions(marks),
-      content ? await opened(me, record, content, purpose) : keyless,
+      content ? await opened(me, record, { content, reading }, purpose) : keyless,
       h("div", { class: "card" }, about),
       content && purpose === "TREAT" && (await (await import("./clinician/issuing.js")).issuing(me, record, content)),
       record.owner === me.id && owners(me, record),
@@ -83,14 +87,14 @@ const patientBanner = (me, patient, purpose) =>
       warnings: [callout("warn", t("Could not be loaded: {part}", { part: t("Patient") }))],
     }));
 
-/** A file that was added here is saved under the name that it had. @param {Session} me @param {Listed} record @param {import("../sdk.js").Bytes} content @param {import("../model.js").Purpose} purpose */
-async function opened(me, record, content, purpose) {
+/** A file that was added here is saved under the name that it had. @param {Session} me @param {Listed} record @param {{ content: import("../sdk.js").Bytes, reading?: import("../sdk.js").Bytes }} file @param {import("../model.js").Purpose} purpose */
+async function opened(me, record, { content, reading }, purpose) {
   const { shown, ending } =
     record.card?.kind === "study"
       ? studySheet(content)
-      : ((await referralLetter(me, record, content, purpose)) ?? (await shownOf(content, titleOf(record))));
+      : ((await referralLetter(me, record, content, purpose)) ?? (await shownOf(reading ?? content, titleOf(record))));
   const [message, source] = [isMessage(record) ? messageIn(me, record, content) : [], record.card?.source ?? ""];
-  const name = !message.length && hasEnding(source) ? source : `${titleOf(record)}.${ending}`;
+  const name = !message.length && hasEnding(source) ? source : `${titleOf(record)}.${reading ? "xml" : ending}`;
   return h(
     "div",
     { class: "card" },

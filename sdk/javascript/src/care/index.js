@@ -1,6 +1,6 @@
 // The chart model of docs/concepts/chart.md: a patient's records by topic, with alerts and with what is missing.
 //
-//   const input = await chartInput(person, patient, [{ record, content }, { record, error }], "TREAT");
+//   const input = await chartInput(person, patient, [{ record, content, reading }, { record, error }], "TREAT");
 //   const chart = await buildChart(input, { language: "de" });
 //
 // `record` is the ledger's entry, and the other fields are those of a result of `records.openMany`. `chartInput` asks the ledger

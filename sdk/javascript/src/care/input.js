@@ -10,7 +10,7 @@ import { ensure, string } from "./values.js";
 /** @import { Purpose, Record } from "../health/model.js" */
 /** @import { Person } from "../health/person.js" */
 /** @import { Fhir, Input, InputRecord } from "./types.js" */
-/** A listed record with its content, or with the error that kept it closed. @typedef {{ record: Record, content?: Bytes, error?: unknown }} Opened */
+/** A listed record with its content, or with the error that kept it closed. @typedef {{ record: Record, content?: Bytes, reading?: Bytes, error?: unknown }} Opened */
 
 /** The most answers of the ledger that are remembered for one reader. */
 const ANSWERS_MAX = 10_000;
@@ -56,7 +56,7 @@ const closed = ({ id, created, size, author, org, owner }, error) => ({
 });
 
 /** @param {Person} person @param {Opened} opened @param {Purpose} purpose @returns {Promise<InputRecord>} */
-async function inputRecord(person, { record, content, error }, purpose) {
+async function inputRecord(person, { record, content, reading, error }, purpose) {
   if (!content) return closed(record, error);
   const version = await Promise.resolve(versionOf(person, record, purpose)).catch((refusal) => ({ refusal }));
   if ("refusal" in version) return closed(record, version.refusal);
@@ -67,7 +67,7 @@ async function inputRecord(person, { record, content, error }, purpose) {
     created: record.created,
     size: record.size,
     stored,
-    content,
+    content: reading ?? content,
     author: {
       id,
       organisation: msp,

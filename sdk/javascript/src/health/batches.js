@@ -10,6 +10,7 @@ import { grouped, idsOf } from "./chart.js";
 import { decrypted, sealedOf } from "./contents.js";
 import { denied, fromShares, needed, noKey } from "./keepers.js";
 import { lost, lostAmong, mayBeLoss } from "./losses.js";
+import { withReading } from "./reading.js";
 import { unlessOlderPeer } from "./refusals.js";
 
 /** @import { Bytes } from "../bytes.js" */
@@ -17,7 +18,7 @@ import { unlessOlderPeer } from "./refusals.js";
 /** @import { Wrap } from "../wrap.js" */
 /** @import { Caller } from "./caller.js" */
 /** @import { OpenResult, Purpose, Record } from "./model.js" */
-/** @typedef {{ record: Record, content: Bytes, txId: string }} Opened */
+/** @typedef {{ record: Record, content: Bytes, reading?: Bytes, txId: string }} Opened */
 /**
  * The result for one record. `stored` is when its version was stored, in seconds since 1970.
  * @typedef {{ id: string } & (Opened & { stored: number, error?: undefined } | { error: CarecordError })} Result
@@ -105,7 +106,7 @@ const isOfVault = (error) => error.code.startsWith("CR-VLT-");
  */
 async function settled(id, opening, isOfRecord) {
   try {
-    return { id, ...(await opening) };
+    return { id, ...withReading(await opening) };
   } catch (error) {
     if (error instanceof CarecordError && isOfRecord(error)) return { id, error };
     throw error;

@@ -14,6 +14,7 @@ import { reclaimKeys, reclaimLinked, withEmergencyShares } from "./emergency.js"
 import { accessToRead, accessToShare, handOut, permitted } from "./keepers.js";
 import { readableHere } from "./listing.js";
 import { orLost } from "./losses.js";
+import { withReading } from "./reading.js";
 import { ABSENT, STATE, unlessAbsent } from "./refusals.js";
 import { storeRecord } from "./storing.js";
 
@@ -109,7 +110,7 @@ export class Records {
 
   /** Asks the ledger for access; fetches, decrypts and verifies. For ETREAT two custodians give the key. @param {string} id @param {Purpose} purpose */
   async open(id, purpose) {
-    return this.#me.forObject("record", id, (me) => new Records(me).#openHere(id, purpose));
+    return withReading(await this.#me.forObject("record", id, (me) => new Records(me).#openHere(id, purpose)));
   }
 
   /** @param {string} id @param {Purpose} purpose */

@@ -81,8 +81,8 @@ async function share(me, portal, records, terms) {
 
 /** @param {Person} me @param {Listed} record @param {Bytes} key @param {string} alias takes the place of the patient's pseudonym */
 async function sealed(me, record, key, alias) {
-  const { content } = await me.records.open(record.id, "PATRQT");
-  const file = fileOf(record, content, (text) => text.replaceAll(me.id, alias));
+  const { content, reading } = await me.records.open(record.id, "PATRQT");
+  const file = fileOf(record, reading ?? content, (text) => text.replaceAll(me.id, alias));
   return [file.type, await sealFile(key, file)];
 }
 

@@ -18,7 +18,7 @@ use carecord_health::records::{OPEN_MANY_MAX, OpenResult};
 use carecord_health::vocabulary::Purpose;
 use futures::{StreamExt, TryStreamExt, stream};
 
-use super::records::{Access, opened};
+use super::records::{Access, Content, opened};
 use super::{Opened, Person};
 use crate::Error;
 use crate::effect::persist;
@@ -42,6 +42,15 @@ pub struct OpenedVersion {
     pub opened: Opened,
     /// When this version was stored, seconds since 1970.
     pub stored: i64,
+    /// For a C-CDA document that `carecord record add` has stored, the FHIR document that was made from it.
+    pub reading: Option<Content>,
+}
+
+impl OpenedVersion {
+    fn new(mut opened: Opened, stored: i64) -> Self {
+        let reading = super::reading::take(&mut opened.content);
+        Self { opened, stored, reading }
+    }
 }
 
 impl<'a> Batch<'a> {
@@ -92,7 +101,7 @@ impl Person {
                 return Ok(Err(Error::Denied { tx_id: tx_id.to_owned() }));
             };
             match me.decrypted(record, shares, contents.get(&record.id), tx_id).await {
-                Ok(Some(opened)) => Ok(Ok(OpenedVersion { opened, stored: result.stored })),
+                Ok(Some(opened)) => Ok(Ok(OpenedVersion::new(opened, result.stored))),
                 Ok(None) => Box::pin(me.open_alone(&record.id, purpose)).await,
                 Err(error) => Ok(Err(error)),
             }
@@ -167,7 +176,7 @@ impl Person {
         record: &Id,
         purpose: Purpose,
     ) -> Result<Result<OpenedVersion, Error>, Error> {
-        let opened = match persist(|| Box::pin(self.open_record(record, purpose))).await {
+        let opened = match persist(|| Box::pin(self.open_stored(record, purpose))).await {
             Ok(opened) => opened,
             Err(error @ (Error::Gateway { step: "vault", .. } | Error::Denied { .. })) => {
                 return Ok(Err(error));
@@ -178,7 +187,7 @@ impl Person {
         match persist(|| self.stored_at(&opened.record, purpose)).await {
             // The consent ended between the two calls.
             Err(error) if error.refused().is_some() => Ok(Err(error)),
-            stored => Ok(Ok(OpenedVersion { stored: stored?, opened })),
+            stored => Ok(Ok(OpenedVersion::new(opened, stored?))),
         }
     }
 }

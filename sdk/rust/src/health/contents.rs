@@ -9,6 +9,7 @@ use carecord_health::model::Record;
 use carecord_health::vocabulary::Purpose;
 use futures::FutureExt;
 
+use super::reading::FileWriter;
 use super::records::binding;
 use super::storing::Draft;
 use super::{Person, Upload};
@@ -53,12 +54,13 @@ impl Person {
         sink: impl io::Write,
     ) -> Result<(Record, String), Error> {
         let (record, tx_id) = self.permitted(record, purpose).await?;
+        let mut file = FileWriter::new(sink, record.size);
         let read = match self.released(&record, &tx_id).await {
-            Ok(key) => self.verified_content(&record, &key, sink).await,
+            Ok(key) => self.verified_content(&record, &key, &mut file).await,
             Err(error) => Err(error),
         };
         match read {
-            Ok(()) => Ok((record, tx_id)),
+            Ok(()) => file.finish().map(|()| (record, tx_id)).map_err(Error::File),
             Err(error) => Err(self.at(&record.owner).await?.or_lost(&record, error).await),
         }
     }

@@ -134,7 +134,10 @@ impl Person {
         };
         match me.with_emergency_shares(record, tx_id, open).await {
             Err(error) => Err(me.or_lost(record, error).await),
-            opened => opened,
+            Ok(mut opened) => {
+                super::reading::take(&mut opened.content);
+                Ok(opened)
+            }
         }
     }
 

@@ -41,6 +41,7 @@ mod protection;
 mod providing;
 mod questions;
 mod quorum;
+mod reading;
 mod reclaiming;
 mod records;
 mod recovery;

@@ -73,6 +73,13 @@ impl Person {
     ///
     /// A refusal is [`Error::Denied`]: the attempt is on the ledger, as a permitted one would be.
     pub async fn open_record(&self, record: &Id, purpose: Purpose) -> Result<Opened, Error> {
+        let mut opened = self.open_stored(record, purpose).await?;
+        super::reading::take(&mut opened.content);
+        Ok(opened)
+    }
+
+    /// Like [`Person::open_record`], but a file stays within its reading.
+    pub(super) async fn open_stored(&self, record: &Id, purpose: Purpose) -> Result<Opened, Error> {
         let (record, tx_id) = self.permitted(record, purpose).await?;
         let me = &*self.at(&record.owner).await?;
         match futures::try_join!(me.released(&record, &tx_id), me.sealed(&record)) {

@@ -8,6 +8,7 @@ use carecord_client::error::Outcome;
 use carecord_health::model::Record;
 use carecord_health::records::{DowntimeSummary, FeedName};
 use carecord_health::vocabulary::{Purpose, Role};
+use carecord_hl7::{Settings, ccda};
 use carecord_sdk::health::{Person, calls};
 use serde_json::{Value, json};
 
@@ -96,7 +97,13 @@ async fn open(me: &Person, listed: &Record) -> Outcome<Held> {
         "author": {"id": author, "organisation": subject.msp, "role": role},
         "firstAuthor": {"id": record.author, "organisation": record.org},
     });
-    let content = carecord_sdk::fhir::read::text(&opened.content);
+    // Emergency access gives a C-CDA document without its reading, so that is made again.
+    let settings = Settings::default();
+    let reading = Some(&opened.content)
+        .filter(|content| ccda::is_recognised(content))
+        .and_then(|content| ccda::Document::read(content, &settings).ok())
+        .map(|document| document.record(&settings).into_bytes());
+    let content = carecord_sdk::fhir::read::text(reading.as_ref().unwrap_or(&opened.content));
     Ok(Held {
         id: record.id.clone(),
         version: record.version,

@@ -336,7 +336,7 @@ impl Reading<'_> {
     ) -> Outcome<Arc<Sheet>> {
         let Shelf { me, open, authors, purpose, .. } = self.shelf;
         match result {
-            Ok(OpenedVersion { opened, stored, .. }) => {
+            Ok(OpenedVersion { opened, stored, reading, .. }) => {
                 self.note(record);
                 let Some(author) = ledger(|| me.version_author(&opened.record, *purpose)).await?
                 else {
@@ -344,7 +344,8 @@ impl Reading<'_> {
                     return Ok(Arc::new(Sheet::unread(record, why)));
                 };
                 let sheet = Arc::new(Sheet {
-                    document: Document::read(&opened.content).map_err(|_| Unread::NotFhir),
+                    document: Document::read(&reading.unwrap_or(opened.content))
+                        .map_err(|_| Unread::NotFhir),
                     author: authors.of(me, &author, &record.owner).await?,
                     record: opened.record,
                     stored,

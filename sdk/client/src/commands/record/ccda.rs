@@ -1,8 +1,9 @@
-//! A C-CDA document is stored as one FHIR document that holds the original, so that the chart reads it and `record open` returns it.
+//! A C-CDA document is stored as one FHIR document that holds the original, so that the chart can read it.
+//! The SDKs give the original back.
 
 use std::io::{self, Read, Seek};
 
-use carecord_hl7::ccda::{self, DOCUMENT_BYTES_MAX, Document, RECORD_MARK};
+use carecord_hl7::ccda::{self, DOCUMENT_BYTES_MAX, Document};
 use carecord_hl7::{Fault, Settings};
 
 /// The record's content, if the file is meant to be a C-CDA document.
@@ -16,19 +17,6 @@ pub(super) fn converted(
     let settings = Settings::default();
     let document = Document::read(&start(file, DOCUMENT_BYTES_MAX + 1)?, &settings);
     Ok(Some(document.map(|document| document.record(&settings))))
-}
-
-/// The file that was added, from the content of its record.
-pub(super) fn as_added(content: Vec<u8>) -> Vec<u8> {
-    ccda::original_in(&content).unwrap_or(content)
-}
-
-/// The same for a record that may be too large for memory. None if it is the file itself.
-pub(super) fn original_in(record: &mut (impl Read + Seek)) -> io::Result<Option<Vec<u8>>> {
-    if start(record, RECORD_MARK.len())? != RECORD_MARK.as_bytes() {
-        return Ok(None);
-    }
-    Ok(ccda::original_in(&start(record, usize::MAX)?))
 }
 
 fn start(file: &mut (impl Read + Seek), length: usize) -> io::Result<Vec<u8>> {

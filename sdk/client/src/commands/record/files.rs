@@ -10,7 +10,6 @@ use carecord_health::vocabulary::Purpose;
 use carecord_sdk::Error;
 use carecord_sdk::health::Person;
 
-use super::ccda;
 use crate::codes::Code;
 use crate::commands::destination;
 use crate::error::{Failure, Outcome};
@@ -56,15 +55,10 @@ pub(super) async fn open(
     let unwritten = |error: std::io::Error| Failure::file(path, &error);
     let Some(mut draft) = draft_beside(path) else {
         let opened = person.open_record(id, purpose).await.map_err(failed(path))?;
-        let content = ccda::as_added(opened.content);
-        std::fs::write(path, &content).map_err(unwritten)?;
-        return Ok((content.len() as u64, opened.tx_id));
+        std::fs::write(path, &opened.content).map_err(unwritten)?;
+        return Ok((opened.content.len() as u64, opened.tx_id));
     };
     let (_, tx_id) = person.open_large_record(id, purpose, &draft).await.map_err(failed(path))?;
-    if let Some(original) = ccda::original_in(&mut draft).map_err(unwritten)? {
-        std::fs::write(path, &original).map_err(unwritten)?;
-        return Ok((original.len() as u64, tx_id));
-    }
     draft.rewind().map_err(unwritten)?;
     let copied = File::create(path).and_then(|mut file| std::io::copy(&mut draft, &mut file));
     Ok((copied.map_err(unwritten)?, tx_id))

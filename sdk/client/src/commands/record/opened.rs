@@ -28,7 +28,8 @@ pub(super) async fn each<'a, T>(
     while let Some((results, batch)) = opened.next().await {
         let results = results.map_err(|error| from_sdk(&error))?;
         for (&record, result) in batch.records().iter().zip(results) {
-            let result = result.map(|it| read(&it.opened.content));
+            let result =
+                result.map(|version| read(&version.reading.unwrap_or(version.opened.content)));
             all.insert([&record.owner, &record.id], result.map_err(|error| from_sdk(&error)));
         }
     }
