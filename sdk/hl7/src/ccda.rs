@@ -7,6 +7,7 @@ mod medications;
 mod narrative;
 mod problems;
 mod reader;
+mod replacements;
 mod results;
 mod sections;
 mod series;
@@ -18,6 +19,7 @@ use serde_json::{Value, json};
 
 use crate::fhir::{self, pruned};
 use crate::{Chart, Fault, Gap, Identifier, Settings, decode};
+pub use replacements::Replacements;
 use xml::Element;
 
 /// The largest C-CDA document, in bytes.
@@ -28,8 +30,8 @@ pub const CONTENT_TYPE: &str = "application/cda+xml";
 pub const SOURCE: &str = "urn:carecord:ccda";
 /// The text that goes beside an original whose sections are in the chart.
 pub const READ_NOTE: &str = "The sections of this C-CDA document are a note of their own.";
-/// How a record that [`Document::record`] has made begins.
-pub const RECORD_MARK: &str = r#"{"meta":{"source":"urn:carecord:ccda"},"#;
+/// How a record that [`Document::record`] has made begins. The SDKs recognise it by that.
+const RECORD_MARK: &str = r#"{"meta":{"source":"urn:carecord:ccda"},"#;
 
 /// A document about one patient.
 pub struct Document {
@@ -73,7 +75,7 @@ impl Document {
     pub fn record(&self, settings: &Settings) -> String {
         let patient =
             self.record_number().map_or_else(|| self.digest.clone(), |number| number.patient_id());
-        let mut chart = series::chart(&patient, &[self], settings);
+        let mut chart = series::chart(&patient, &[self], &Replacements::default(), settings);
         chart.resources.sort_by_key(|resource| resource["resourceType"] != "Composition");
         let issue = |gap: &Gap| {
             let text = format!("In a C-CDA document, {}. Read it among the notes.", gap.reason);
@@ -97,21 +99,6 @@ impl Document {
     }
 }
 
-/// The bytes from which [`Document::record`] has made a record. None for any other record.
-pub fn original_in(record: &[u8]) -> Option<Vec<u8>> {
-    if !record.starts_with(RECORD_MARK.as_bytes()) {
-        return None;
-    }
-    let bundle: Value = serde_json::from_slice(record).ok()?;
-    let mut attachments = bundle["entry"]
-        .as_array()?
-        .iter()
-        .map(|entry| &entry["resource"]["content"][0]["attachment"]);
-    fhir::from_base64(
-        attachments.find(|file| file["contentType"] == CONTENT_TYPE)?["data"].as_str()?,
-    )
-}
-
 /// What documents that are attached to a chart add to it.
 #[derive(Default)]
 pub struct Attached {
@@ -128,19 +115,26 @@ pub fn attached(
     settings: &Settings,
 ) -> Attached {
     let (mut resources, gaps) =
-        series::read(documents, (fhir::text(&patient["id"]), patient), false, settings);
+        series::read(documents, (fhir::text(&patient["id"]), patient), None, settings);
     for own in &mut resources {
         series::assign(own, subject);
     }
     Attached { resources, gaps }
 }
 
-pub(crate) fn fold(documents: &[&Document], settings: &Settings) -> Vec<Chart> {
+pub(crate) fn fold(
+    documents: &[&Document],
+    replacements: &Replacements,
+    settings: &Settings,
+) -> Vec<Chart> {
     let mut by_patient = std::collections::BTreeMap::<String, Vec<&Document>>::new();
     for document in documents {
         if let Some(number) = document.record_number() {
             by_patient.entry(number.patient_id()).or_default().push(document);
         }
     }
-    by_patient.iter().map(|(patient, own)| series::chart(patient, own, settings)).collect()
+    by_patient
+        .iter()
+        .map(|(patient, own)| series::chart(patient, own, replacements, settings))
+        .collect()
 }

@@ -90,7 +90,7 @@ pub(crate) fn flag(code: &str, name: &str, may_be_standard: bool) -> Value {
     if may_be_standard && FLAGS.contains(&code) {
         return term("v3-ObservationInterpretation", code);
     }
-    json!({"text": joined([code, name], " ")})
+    json!({"text": joined([code, if name == code { "" } else { name }], " ")})
 }
 
 /// The URI of a code system or an assigning authority, from its OID or its name. Empty if there is neither.

@@ -83,7 +83,13 @@ pub fn read(file: &[u8], settings: &Settings) -> Result<Vec<Original>, Fault> {
 }
 
 /// The charts of all patients that the originals name. Where their times do not decide, the later original counts.
-pub fn fold(originals: &[Original], settings: &Settings) -> Vec<Chart> {
+///
+/// `replacements` has the documents of the whole source, which may be more than these.
+pub fn fold(
+    originals: &[Original],
+    replacements: &ccda::Replacements,
+    settings: &Settings,
+) -> Vec<Chart> {
     let mut messages = Vec::new();
     let mut documents = Vec::new();
     for original in originals {
@@ -93,7 +99,11 @@ pub fn fold(originals: &[Original], settings: &Settings) -> Vec<Chart> {
         }
     }
     let mut charts = BTreeMap::<String, Chart>::new();
-    for chart in v2::fold(&messages, settings).into_iter().chain(ccda::fold(&documents, settings)) {
+    for chart in v2::fold(&messages, settings).into_iter().chain(ccda::fold(
+        &documents,
+        replacements,
+        settings,
+    )) {
         let Some(known) = charts.get_mut(&chart.patient) else {
             charts.insert(chart.patient.clone(), chart);
             continue;
@@ -124,6 +134,11 @@ impl Gap {
 
     fn of_any_kind(reason: impl Into<String>) -> Self {
         Self { kind: None, is_withheld: false, reason: reason.into() }
+    }
+
+    fn of_misfiled() -> Self {
+        let reason = "a document for another patient has replaced one of this patient, so its entries are withheld";
+        Self { kind: None, is_withheld: true, reason: reason.to_owned() }
     }
 
     fn of_stranger() -> Self {

@@ -20,6 +20,7 @@ use carecord_client::clock::now_unix_s;
 use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
 use carecord_hl7::Settings;
+use carecord_hl7::ccda::Replacements;
 use clap::Args;
 use data_encoding::BASE64;
 use serde_json::{Value, json};
@@ -181,7 +182,12 @@ impl Inbox {
             let why = "the messages were restored from a backup; have the later ones sent again, then remove this file";
             files.gaps.push(Gap::new(Extent::Anything, Cause::Skipped, marker.display(), why));
         }
-        for mut chart in carecord_hl7::fold(&originals, &self.settings) {
+        if let Some(directory) = self.store.unassigned() {
+            let why = "some messages name no patient in PID-3; have them sent again with an identifier, then remove this directory";
+            let gap = Gap::new(Extent::Unseen(None), Cause::Unassigned, directory.display(), why);
+            files.gaps.push(gap);
+        }
+        for mut chart in carecord_hl7::fold(&originals, &Replacements::default(), &self.settings) {
             chart.resources.push(self.beginning(&chart.patient));
             files.add_chart(&chart)?;
         }
@@ -203,12 +209,14 @@ impl Inbox {
         })
     }
 
-    fn note_message(&self, named: Vec<String>, count: impl FnOnce(&mut FeedFigures)) {
+    /// `named` has the identifiers of those whose charts the message changes. None stands for everybody.
+    fn note_message(&self, named: Option<Vec<String>>, count: impl FnOnce(&mut FeedFigures)) {
         let mut news = self.news();
         news.last_message = Some(now_unix_s());
         count(&mut news.figures);
-        if let Some(changed) = &mut news.changed {
-            changed.extend(named);
+        match (&mut news.changed, named) {
+            (Some(changed), Some(named)) => changed.extend(named),
+            (changed, _) => *changed = None,
         }
         news.changed.take_if(|changed| changed.len() > CHANGED_MAX);
     }

@@ -2,9 +2,10 @@
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { connect } from "node:tls";
+import { buildChart, chartInput } from "../../javascript/src/care/index.js";
 import { network } from "../../javascript/test/network.js";
 import { api } from "./api.js";
 import { certificates } from "./certificates.js";
@@ -89,6 +90,25 @@ test("only a known sender is heard, and a correction ends the alert of a critica
   assert.ok(chart.notes.some((/** @type {any} */ note) => note.name.startsWith("This source is complete from")));
 });
 
+test("a message without its patient is a gap in every chart, until the operator has dealt with it", async (t) => {
+  const { name, person, shown } = await scene(t);
+  const listener = net.start(...source(name), ...tls, "--every", "1");
+  t.after(listener.kill);
+  const { address } = await listener.next();
+  for (const [id, gaps] of [
+    [person.id, 0],
+    ["", 1],
+  ]) {
+    assert.equal(await send(address, potassium(`${id}`, 7, "4.1|mmol/L||N|||F")), "MSA|AA|7");
+    while (!(await listener.next()).round.records);
+    assert.equal((await shown()).missing.length, gaps);
+  }
+  await listener.kill();
+  rmSync(`${net.dir}/sync/${name}/messages/unassigned`, { recursive: true });
+  await net.run(...source(name), "--once");
+  assert.deepEqual((await shown()).missing, []);
+});
+
 test("a feed that has been silent is unhealthy, and its charts are not current", async (t) => {
   const { name, person, shown } = await scene(t);
   const first = net.start(...source(name), ...tls, "--every", "1");
@@ -136,4 +156,9 @@ test("a document that is added by hand is read, and opens as the file that it wa
   await net.run("record", "open", record.id, "--out", "opened.xml", "--as", name);
   assert.deepEqual(readFileSync(`${net.root}/opened.xml`), SUMMARY);
   assert.equal(await net.text("record", "open", record.id, "--as", name), `${SUMMARY}`);
+  const alone = await person.records.open(record.id, "PATRQT");
+  const [inBatch] = await Array.fromAsync(person.records.openMany([alone.record], "PATRQT"));
+  for (const opened of [alone, inBatch]) assert.deepEqual("content" in opened && Buffer.from(opened.content), SUMMARY);
+  const chart = await buildChart(await chartInput(person, person.id, [alone]));
+  assertSummary(chart);
 });

@@ -180,7 +180,7 @@ async fn open(
         None => {
             let opened =
                 person.open_record(&id, purpose).await.map_err(|error| from_sdk(&error))?;
-            output.whole(|out| out.write_all(&ccda::as_added(opened.content)))?;
+            output.whole(|out| out.write_all(&opened.content))?;
             opened.tx_id
         }
     };
@@ -292,6 +292,9 @@ fn hide(hidden: bool) -> impl AsyncFnOnce(&Acting, Thing) -> Outcome<()> {
     async move |me: &Acting, thing: Thing| {
         let records =
             me.candidates(thing.id.as_deref(), async |person| person.my_records().await).await?;
+        let hidden_before = records.iter().map(|(_, record)| record).filter(|record| record.hidden);
+        let hidden_before =
+            Vec::from_iter(hidden_before.map(|record| (record.id.clone(), record.author.clone())));
         // One that is in that state already can be named again: what was interrupted after that is finished.
         let other = records.into_iter().filter(|(_, it)| it.hidden != hidden || thing.id.is_some());
         let what = match (&thing.id, hidden) {
@@ -313,6 +316,14 @@ fn hide(hidden: bool) -> impl AsyncFnOnce(&Acting, Thing) -> Outcome<()> {
         let state = if hidden { "hidden" } else { "visible" };
         if record.hidden == hidden {
             me.note(&format!("record {} was already {state}", record.id));
+        }
+        let is_other = |(id, author): &&(Id, Id)| *id != record.id && *author == record.author;
+        let count = hidden_before.iter().filter(is_other).count();
+        if !hidden && count > 0 {
+            me.note(&format!(
+                "other records of its author that stay hidden: {count}. A visit's entries are \
+                 unhidden one by one; `carecord record list` shows them"
+            ));
         }
         let text = format!("record {} is {state}", record.id);
         let value = json!({"schema": "carecord.record/v1", "record": Entry { hidden, ..record }});

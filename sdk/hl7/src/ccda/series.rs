@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::reader::Reader;
 use super::sections::{self, Section};
-use super::{Document, header};
+use super::{Document, Replacements, header};
 use crate::fhir::{self, add_note, pruned, push};
 use crate::person::are_strangers;
 use crate::time::Clock;
@@ -40,13 +40,18 @@ struct Writer<'a> {
     resources: Vec<Value>,
 }
 
-pub(super) fn chart(id: &str, documents: &[&Document], settings: &Settings) -> Chart {
+pub(super) fn chart(
+    id: &str,
+    documents: &[&Document],
+    replacements: &Replacements,
+    settings: &Settings,
+) -> Chart {
     let latest = documents
         .iter()
         .max_by_key(|document| rank(document, settings))
         .expect("a patient has a document");
     let patient = header::patient(&latest.root, id);
-    let (all, gaps) = read(documents, (id, &patient), true, settings);
+    let (all, gaps) = read(documents, (id, &patient), Some(replacements), settings);
     let mut resources = Vec::from_iter(all.into_iter().flatten());
     assign(&mut resources, &fhir::reference("Patient", id));
     resources.insert(0, patient);
@@ -62,10 +67,12 @@ pub(super) fn assign(resources: &mut [Value], subject: &Value) {
 }
 
 /// The resources of each document, without their subject. A repeated document and a stranger's give none.
+///
+/// Attachments have no `replacements`. They are in the chart already, and their own status says whether they were misfiled.
 pub(super) fn read(
     documents: &[&Document],
     (id, patient): (&str, &Value),
-    adds_originals: bool,
+    replacements: Option<&Replacements>,
     settings: &Settings,
 ) -> (Vec<Vec<Value>>, BTreeSet<Gap>) {
     let mut gaps = BTreeSet::new();
@@ -88,8 +95,11 @@ pub(super) fn read(
         let mut own_gaps = BTreeSet::new();
         let sections =
             sections::read(root.at("component/structuredBody"), "", &reader, &mut own_gaps);
-        let is_standing =
-            !replaced.contains(document.digest.as_str()) && !header::is_withdrawn(root);
+        let is_misfiled = replacements.is_some_and(|all| all.is_misfiled(document, id));
+        gaps.extend(is_misfiled.then(Gap::of_misfiled));
+        let is_standing = !is_misfiled
+            && !replaced.contains(document.digest.as_str())
+            && !header::is_withdrawn(root);
         let mut writer = Writer {
             later: &mut later,
             custodian: header::custodian(root),
@@ -111,7 +121,7 @@ pub(super) fn read(
         }
         let heads = [
             has_sections.then_some(composition),
-            adds_originals.then(|| header::original(document, is_standing, &reader)),
+            replacements.map(|_| header::original(document, is_standing, &reader)),
         ];
         for mut head in heads.into_iter().flatten() {
             head["id"] = fhir::id(&[&writer.scope, fhir::text(&head["resourceType"])]).into();

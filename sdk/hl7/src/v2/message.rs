@@ -9,6 +9,8 @@ use crate::{Fault, Settings, decode};
 pub const MESSAGE_BYTES_MAX: usize = 16 << 20;
 /// Most segments in one message.
 const SEGMENTS_MAX: usize = 50_000;
+/// The longest MSH-10 that the standard allows.
+const CONTROL_ID_LENGTH_MAX: usize = 199;
 /// What surrounds messages in files and on the wire: MLLP's frame, an end-of-file mark and a byte order mark.
 pub(super) const PADDING: [char; 7] = ['\u{b}', '\u{1c}', '\u{1a}', '\u{feff}', '\0', '\r', '\n'];
 
@@ -35,6 +37,12 @@ impl Message {
     /// The message as UTF-8, with CR after each segment.
     pub fn text(&self) -> String {
         String::from_iter(self.segments.iter().flat_map(|segment| [&segment.line, "\r"]))
+    }
+
+    /// MSH-10, by which an operator finds the message in the sender's log. Only what is safe to print is kept of it.
+    pub fn control_id(&self) -> String {
+        let is_safe = |letter: &char| letter.is_ascii_alphanumeric() || "-._".contains(*letter);
+        self.header().get(10).chars().filter(is_safe).take(CONTROL_ID_LENGTH_MAX).collect()
     }
 
     pub(super) fn header(&self) -> &Segment {

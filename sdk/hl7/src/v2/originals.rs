@@ -40,12 +40,25 @@ pub(super) fn resources(
         resources.push(json!({
             "resourceType": "DocumentReference", "id": id, "status": "current", "type": {"text": title},
             "date": last.clock.instant(&last.time),
-            "description": "As they were sent, including values that were corrected or withdrawn later.",
+            "description": description(&events),
             "context": {"encounter": [visits.reference(last)]},
             "content": [{"attachment": fhir::plain_text("", &text)}],
         }));
     }
     resources
+}
+
+/// Only its sender knows what a Z-segment means, so it is named here and is no gap in any list of entries.
+fn description(events: &[&Event<'_>]) -> String {
+    const AS_SENT: &str =
+        "As they were sent, including values that were corrected or withdrawn later.";
+    let segments = events.iter().flat_map(|event| event.head.iter().chain(event.body));
+    let local =
+        BTreeSet::from_iter(segments.map(Segment::name).filter(|name| name.starts_with('Z')));
+    if local.is_empty() {
+        return AS_SENT.to_owned();
+    }
+    format!("{AS_SENT} The sender's own segments are only here: {}.", joined(local, ", "))
 }
 
 fn month(event: &Event<'_>) -> String {

@@ -1,9 +1,8 @@
 //! C-CDA documents, alone and in series.
 
-use carecord_hl7::ccda::{Document, original_in};
 use carecord_hl7::{Chart, Settings};
 
-use crate::{chart, gaps, lines, orders};
+use crate::{chart, charts, gaps, lines, orders};
 
 pub(crate) fn document(day: &str, head: &str, section: &str, entries: &str) -> String {
     format!(
@@ -167,11 +166,45 @@ fn text_stays_text() {
 }
 
 #[test]
-fn a_record_gives_its_original_back() {
-    let file =
-        format!("\u{feff}{}\r\n", document("20260301", "", "10160-0", &drug("A", "active", "")));
-    let record =
-        Document::read(file.as_bytes(), &Settings::default()).unwrap().record(&Settings::default());
-    assert_eq!(original_in(record.as_bytes()), Some(file.into_bytes()));
-    assert_eq!(original_in(br#"{"resourceType": "Patient"}"#), None);
+fn a_replacement_for_another_patient_withdraws_the_misfiled_document() {
+    let of = |patient: &str, day: &str, head: &str| {
+        document(day, head, "10160-0", &drug(patient, "active", ""))
+            .replace(r#""2.999.2" extension="1""#, &format!(r#""2.999.2" extension="{patient}""#))
+    };
+    // The drugs of all charts, and the number of their gaps.
+    let result = |files: &[String]| {
+        let all = charts(files, &Settings::default());
+        let mut names = Vec::from_iter(all.iter().flat_map(drugs));
+        names.sort();
+        (names.join(", "), all.iter().flat_map(gaps).count())
+    };
+    let names_first = r#"<relatedDocument typeCode="RPLC"><parentDocument><id root="2.999.1" extension="20260301"/></parentDocument></relatedDocument>"#;
+    let version =
+        |number: u8| format!(r#"<setId root="2.999.9"/><versionNumber value="{number}"/>"#);
+    let elsewhere = "<custodian><assignedCustodian><representedCustodianOrganization><name>Other</name></representedCustodianOrganization></assignedCustodian></custodian>";
+    let first = of("A", "20260301", &version(1));
+    for (others, expected) in [
+        (vec![of("B", "20260302", names_first)], ("B active", 1)),
+        (vec![of("B", "20260301", names_first)], ("B active", 1)),
+        (vec![of("B", "20260302", &version(2))], ("B active", 1)),
+        (
+            vec![of("B", "20260302", &format!("{names_first}{elsewhere}"))],
+            ("A active, B active", 0),
+        ),
+        // A vendor that gives all documents one id or one set.
+        (
+            vec![of("B", "20260301", ""), of("B", "20260302", names_first)],
+            ("A active, B active", 0),
+        ),
+        (vec![of("B", "20260302", &version(1))], ("A active, B active", 0)),
+        (
+            vec![of("B", "20260302", &version(2)), of("C", "20260303", &version(3))],
+            ("A active, B active, C active", 0),
+        ),
+    ] {
+        for files in orders(&[vec![first.clone()], others].concat()) {
+            let (names, gap_count) = result(&files);
+            assert_eq!((names.as_str(), gap_count), expected);
+        }
+    }
 }

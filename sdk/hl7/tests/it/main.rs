@@ -4,13 +4,21 @@ mod documents;
 mod feeds;
 mod files;
 
-use carecord_hl7::{Chart, Settings};
+use carecord_hl7::ccda::Replacements;
+use carecord_hl7::{Chart, Original, Settings};
 use serde_json::Value;
 
 /// The charts of some files.
 fn charts(files: &[impl AsRef<[u8]>], settings: &Settings) -> Vec<Chart> {
     let read = |file: &[u8]| carecord_hl7::read(file, settings).expect("the file is readable");
-    carecord_hl7::fold(&Vec::from_iter(files.iter().flat_map(|file| read(file.as_ref()))), settings)
+    let originals = Vec::from_iter(files.iter().flat_map(|file| read(file.as_ref())));
+    let mut replacements = Replacements::default();
+    for original in &originals {
+        if let Original::Document(document) = original {
+            replacements.add(document);
+        }
+    }
+    carecord_hl7::fold(&originals, &replacements, settings)
 }
 
 fn chart(files: &[impl AsRef<[u8]>]) -> Chart {

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use carecord_client::error::{Failure, Outcome};
+use carecord_hl7::ccda::Replacements;
 use carecord_hl7::{Chart, Original, Settings};
 use carecord_sdk::fhir::folder::File;
 use carecord_sdk::fhir::read::Document;
@@ -35,6 +36,7 @@ pub(crate) struct Gathered {
     originals: Vec<(Slot, Vec<String>)>,
     /// The positions of the originals that name a Patient.
     by_patient: BTreeMap<String, Vec<usize>>,
+    replacements: Replacements,
 }
 
 impl Sender {
@@ -57,7 +59,12 @@ fn encoding(name: &str) -> Result<&'static Encoding, &'static str> {
 impl Gathered {
     pub(crate) fn new(directory: &Path) -> Outcome<Self> {
         let spool = Spool::new(directory).map_err(|error| Failure::file(directory, &error))?;
-        Ok(Self { spool, originals: Vec::new(), by_patient: BTreeMap::new() })
+        Ok(Self {
+            spool,
+            originals: Vec::new(),
+            by_patient: BTreeMap::new(),
+            replacements: Replacements::default(),
+        })
     }
 
     /// Adds a file's originals, and returns its gap if it has one.
@@ -77,7 +84,10 @@ impl Gathered {
         for (number, original) in (1..).zip(originals) {
             let slot = match &original {
                 Original::Message(message) => self.spool.push(message.text().as_bytes()),
-                Original::Document(_) => self.spool.push(bytes),
+                Original::Document(document) => {
+                    self.replacements.add(document);
+                    self.spool.push(bytes)
+                }
             };
             let patients =
                 Vec::from_iter(original.record_numbers().iter().map(|number| number.patient_id()));
@@ -130,7 +140,9 @@ impl Gathered {
                 let bytes = self.spool.get(slot).map_err(super::unusable)?;
                 originals.extend(carecord_hl7::read(&bytes, settings).map_err(super::unusable)?);
             }
-            carecord_hl7::fold(&originals, settings).into_iter().try_for_each(&mut take)?;
+            carecord_hl7::fold(&originals, &self.replacements, settings)
+                .into_iter()
+                .try_for_each(&mut take)?;
         }
         Ok(())
     }

@@ -139,14 +139,16 @@ fn receive(frame: &Frame, inbox: &Inbox) -> io::Result<Option<String>> {
         }
     };
     let subjects = message.subjects();
-    let is_new = inbox.store.add(bytes, &subjects).map_err(|error| {
+    let is_unassigned = message.lacks_patient();
+    // From the first such message on, every chart says that data may be missing.
+    let concerns_everybody = is_unassigned && inbox.store.unassigned().is_none();
+    let is_new = inbox.store.add(bytes, &message).map_err(|error| {
         inbox.news().figures.refused += 1;
         io::Error::other(format!("its message cannot be stored: {error}"))
     })?;
-    let is_unassigned = message.lacks_patient();
     if is_unassigned {
         inbox.note_problem(
-            "a stored message",
+            &format!("the stored message {}", message.control_id()),
             "has no patient identifier in PID-3, so it reaches no chart",
         );
     }
@@ -154,7 +156,8 @@ fn receive(frame: &Frame, inbox: &Inbox) -> io::Result<Option<String>> {
         subjects.iter().flat_map(|subject| subject.identifiers.iter().chain(&subject.prior));
     let named =
         identifiers.flat_map(|identifier| [identifier.value.clone(), identifier.patient_id()]);
-    inbox.note_message(named.filter(|_| is_new).collect(), |figures| {
+    let named = named.filter(|_| is_new).collect();
+    inbox.note_message((!concerns_everybody).then_some(named), |figures| {
         match (is_new, is_unassigned) {
             (false, _) => figures.repeated += 1,
             (true, true) => figures.unassigned += 1,

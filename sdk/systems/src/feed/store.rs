@@ -2,7 +2,8 @@
 //!
 //! Format 1: each identifier value has a directory, named by a keyed hash. It holds one file for each message that has
 //! this value as a record number, named by a keyed hash of the message, so that a repeat is stored once. It also holds an
-//! empty file `to-DIRECTORY` for each record number beside which this value has appeared.
+//! empty file `to-DIRECTORY` for each record number beside which this value has appeared. Messages that lack their patient
+//! are in `unassigned/`, and those that need none in `other/`.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -15,7 +16,7 @@ use carecord_client::error::{Failure, Outcome};
 use carecord_client::restored::Marker;
 use carecord_client::state::replace_secret;
 use carecord_files::SECRET_MODE;
-use carecord_hl7::v2::{Message, Subject};
+use carecord_hl7::v2::Message;
 use carecord_hl7::{Original, Settings};
 use data_encoding::BASE64;
 use serde::{Deserialize, Serialize};
@@ -27,6 +28,8 @@ const SCHEMA: &str = "carecord.feed/v1";
 const DIRECTORY: &str = "messages";
 const HEAD: &str = "feed.json";
 const RESTORED: &str = "restored";
+const UNASSIGNED: &str = "unassigned";
+const IMPERSONAL: &str = "other";
 const POINTER: &str = "to-";
 /// Most record numbers that are read together, because they are merged or share an identifier.
 const NUMBERS_MAX: usize = 200;
@@ -55,6 +58,16 @@ struct Stored {
     arrival: (u64, u64),
     /// The bytes as they were received, in base64.
     message: String,
+}
+
+/// What has been read of one patient's messages.
+#[derive(Default)]
+struct Found {
+    /// A message about two record numbers is filed under both, and is read once.
+    names: BTreeSet<String>,
+    messages: Vec<((u64, u64), Message)>,
+    damaged: Vec<PathBuf>,
+    bytes: usize,
 }
 
 /// If the journal comes from a backup, marks the store as lacking the messages that were acknowledged since.
@@ -110,8 +123,13 @@ impl Store {
         Some(self.directory.join(RESTORED)).filter(|marker| marker.exists())
     }
 
+    /// The directory of the messages with content that belongs to no patient, if there is one.
+    pub(super) fn unassigned(&self) -> Option<PathBuf> {
+        Some(self.directory.join(UNASSIGNED)).filter(|directory| directory.exists())
+    }
+
     /// When it returns, the message survives a power failure. It returns whether the message is new.
-    pub(super) fn add(&self, bytes: &[u8], subjects: &[Subject]) -> io::Result<bool> {
+    pub(super) fn add(&self, bytes: &[u8], message: &Message) -> io::Result<bool> {
         let name = self.name_of(bytes);
         let arrival = (self.run, self.next.fetch_add(1, Ordering::Relaxed));
         let encrypted = self.key.encrypt(&name, &Stored { arrival, message: BASE64.encode(bytes) });
@@ -119,7 +137,7 @@ impl Store {
             encrypted.ok_or_else(|| io::Error::other("the message cannot be encrypted"))?;
         let mut homes = BTreeSet::new();
         // Pointers come first, so that each stored message can be found by all its identifiers.
-        for subject in subjects {
+        for subject in message.subjects() {
             let home = self.name_of(subject.number.value.as_bytes());
             for other in subject
                 .identifiers
@@ -136,8 +154,10 @@ impl Store {
             }
             homes.insert(self.path(&home));
         }
-        if homes.is_empty() {
-            homes.insert(self.directory.join("unassigned"));
+        if message.lacks_patient() {
+            homes.insert(self.directory.join(UNASSIGNED));
+        } else if homes.is_empty() {
+            homes.insert(self.directory.join(IMPERSONAL));
         }
         let mut is_new = false;
         for home in homes {
@@ -160,25 +180,12 @@ impl Store {
         values: BTreeSet<String>,
         settings: &Settings,
     ) -> Outcome<(Vec<Original>, Vec<PathBuf>)> {
-        let too_many = |cause: String| {
-            Failure::new(Code::EhrAnswer, cause)
-                .hint("link the patient by a record number that only they have")
-        };
         let mut wanted = values.clone();
         let mut open = Vec::from_iter(values);
         let mut homes = BTreeSet::new();
-        let mut names = BTreeSet::new();
-        let mut messages = Vec::new();
-        let mut damaged = Vec::new();
-        let mut bytes = 0;
+        let mut found = Found::default();
         while let Some(value) = open.pop() {
-            let own = self.name_of(value.as_bytes());
-            let pointed = Vec::from_iter(
-                self.list(&own)?
-                    .iter()
-                    .filter_map(|file| Some(file_name(file).strip_prefix(POINTER)?.to_owned())),
-            );
-            for home in pointed.into_iter().chain([own]) {
+            for home in self.homes_of(&value)? {
                 if !homes.insert(home.clone()) {
                     continue;
                 }
@@ -187,46 +194,59 @@ impl Store {
                         "more than {NUMBERS_MAX} record numbers are merged or share an identifier"
                     )));
                 }
-                for file in self
-                    .list(&home)?
-                    .into_iter()
-                    .filter(|file| !file_name(file).starts_with(POINTER))
-                {
-                    if names.contains(file_name(&file)) {
-                        continue;
-                    }
-                    let stored = self.read(&file).map_err(|error| Failure::file(&file, &error))?;
-                    bytes += stored.as_ref().map_or(0, |(_, message)| message.len());
-                    if bytes > PATIENT_BYTES_MAX {
-                        return Err(too_many(too_much()));
-                    }
-                    let Some((arrival, message)) = stored.and_then(|(arrival, message)| {
-                        Some((arrival, Message::read(&message, settings).ok()?))
-                    }) else {
-                        damaged.push(file);
-                        continue;
-                    };
-                    names.insert(file_name(&file).to_owned());
-                    // The other patients of a message, as in a batch of results, lead no further.
-                    for subject in message
-                        .subjects()
-                        .iter()
-                        .filter(|subject| self.name_of(subject.number.value.as_bytes()) == home)
-                    {
-                        open.extend(
-                            subject
-                                .related()
-                                .into_iter()
-                                .map(|number| number.value)
-                                .filter(|value| wanted.insert(value.clone())),
-                        );
-                    }
-                    messages.push((arrival, Original::Message(message)));
-                }
+                let related = self.read_home(&home, settings, &mut found)?;
+                open.extend(related.into_iter().filter(|value| wanted.insert(value.clone())));
             }
         }
-        messages.sort_by_key(|(arrival, _)| *arrival);
-        Ok((messages.into_iter().map(|(_, message)| message).collect(), damaged))
+        found.messages.sort_by_key(|(arrival, _)| *arrival);
+        let messages = found.messages.into_iter().map(|(_, message)| Original::Message(message));
+        Ok((messages.collect(), found.damaged))
+    }
+
+    /// The directories of the record numbers beside which a value has appeared, and its own.
+    fn homes_of(&self, value: &str) -> Outcome<Vec<String>> {
+        let own = self.name_of(value.as_bytes());
+        let mut homes = Vec::new();
+        for file in self.list(&own)? {
+            homes.extend(file_name(&file).strip_prefix(POINTER).map(str::to_owned));
+        }
+        homes.push(own);
+        Ok(homes)
+    }
+
+    /// Adds the messages of one record number, and returns the numbers that they relate to it.
+    fn read_home(
+        &self,
+        home: &str,
+        settings: &Settings,
+        found: &mut Found,
+    ) -> Outcome<Vec<String>> {
+        let mut related = Vec::new();
+        for file in self.list(home)? {
+            if file_name(&file).starts_with(POINTER) || found.names.contains(file_name(&file)) {
+                continue;
+            }
+            let stored = self.read(&file).map_err(|error| Failure::file(&file, &error))?;
+            found.bytes += stored.as_ref().map_or(0, |(_, message)| message.len());
+            if found.bytes > PATIENT_BYTES_MAX {
+                return Err(too_many(too_much()));
+            }
+            let Some((arrival, message)) = stored.and_then(|(arrival, message)| {
+                Some((arrival, Message::read(&message, settings).ok()?))
+            }) else {
+                found.damaged.push(file);
+                continue;
+            };
+            found.names.insert(file_name(&file).to_owned());
+            // The other patients of a message, as in a batch of results, lead no further.
+            for subject in message.subjects() {
+                if self.name_of(subject.number.value.as_bytes()) == home {
+                    related.extend(subject.related().into_iter().map(|number| number.value));
+                }
+            }
+            found.messages.push((arrival, message));
+        }
+        Ok(related)
     }
 
     /// None if the file is absent or damaged.
@@ -258,6 +278,11 @@ impl Store {
     }
 }
 
+fn too_many(cause: String) -> Failure {
+    Failure::new(Code::EhrAnswer, cause)
+        .hint("link the patient by a record number that only they have")
+}
+
 fn file_name(file: &Path) -> &str {
     file.file_name().and_then(|name| name.to_str()).unwrap_or_default()
 }
@@ -271,7 +296,7 @@ mod tests {
     }
 
     fn add(store: &Store, bytes: &[u8]) -> bool {
-        store.add(bytes, &Message::read(bytes, &Settings::default()).unwrap().subjects()).unwrap()
+        store.add(bytes, &Message::read(bytes, &Settings::default()).unwrap()).unwrap()
     }
 
     /// The control ids of the messages that a value leads to, and the number of damaged files.

@@ -21,14 +21,16 @@ pub(super) fn messages(file: &[u8]) -> Option<()> {
 pub(super) fn document(file: &[u8]) -> Option<()> {
     let settings = Settings::default();
     let record = ccda::Document::read(file, &settings).ok()?.record(&settings);
-    assert_eq!(ccda::original_in(record.as_bytes()).as_deref(), Some(file));
+    let bundle: Value = serde_json::from_str(&record).expect("a record is JSON");
+    assert_eq!(bundle["meta"]["source"], ccda::SOURCE);
     charts(file)?.iter().for_each(is_closed);
     Some(())
 }
 
 fn charts(file: &[u8]) -> Option<Vec<Chart>> {
     let settings = Settings::default();
-    Some(carecord_hl7::fold(&carecord_hl7::read(file, &settings).ok()?, &settings))
+    let originals = carecord_hl7::read(file, &settings).ok()?;
+    Some(carecord_hl7::fold(&originals, &ccda::Replacements::default(), &settings))
 }
 
 /// No two resources have one id, and each reference leads to one of them or to a linked Patient.
