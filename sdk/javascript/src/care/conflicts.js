@@ -97,7 +97,7 @@ function drugComparison(said, now) {
   const open = said.filter((it) => it.mayApply);
   const newest = sortedBy(open, confirmed).at(-1);
   if (!newest) return [];
-  const isStop = (/** @type {Fact} */ it) => mayEnd(it, newest);
+  const isStop = (/** @type {Fact} */ it) => mayEnd(it, newest, open);
   const ended = said.filter((it) => !it.mayApply && (isStop(it) || !endedBefore(it, newest)));
   const opposed = fromOtherSystems(open, ended, isStop);
   if (opposed.length) return [compared(open, opposed)];

@@ -46,7 +46,7 @@ export function explicitStops(facts) {
       const stop = sortedBy(said.filter(isStop), stopped).at(-1);
       if (!stop) return [];
       const open = said.filter((it) => it.mayApply);
-      const ended = open.filter((it) => follows(stop, it));
+      const ended = open.filter((it) => follows(stop, it, open));
       return [{ stop, ended, isLast: ended.length === open.length }];
     });
 }
@@ -65,16 +65,25 @@ function grouped(orders, keysOf) {
   });
 }
 
-/** Whether `stop` is certainly later than the `open` entry, or is the order that it is based on. @param {Fact} stop @param {Fact} open */
-const follows = (stop, open) =>
-  isBefore(confirmed(open), stopped(stop)) ||
-  linksOf(open, "basedOn").some(({ address }) => stop.items.some((it) => it.name === address));
+/**
+ * Whether `stop` is certainly later than the `open` entry, or is the order that it is based on.
+ * The link does not count if the entry is also based on one of the `others` that goes on.
+ * @param {Fact} stop @param {Fact} open @param {Fact[]} others the open entries of the drug @returns {boolean}
+ */
+function follows(stop, open, others) {
+  if (isBefore(confirmed(open), stopped(stop))) return true;
+  return isBasedOn(open, stop) && !others.some((order) => isBasedOn(open, order) && !follows(stop, order, []));
+}
 
-/** Whether `ended` may say that the drug of the `open` entry is no longer taken. @param {Fact} ended @param {Fact} open */
-export function mayEnd(ended, open) {
+/** @param {Fact} fact @param {Fact} order */
+const isBasedOn = (fact, order) =>
+  linksOf(fact, "basedOn").some(({ address }) => order.items.some((it) => it.name === address));
+
+/** Whether `ended` may say that the drug of the `open` entry is no longer taken. @param {Fact} ended @param {Fact} open @param {Fact[]} others the open entries of the drug */
+export function mayEnd(ended, open, others) {
   const isStatement = ended.type === "MedicationStatement";
   if (!isStop(ended) && !(isStatement && ended.status === "completed")) return false;
-  return follows(ended, open) || (isStatement && !(stopped(ended) && confirmed(open)));
+  return follows(ended, open, others) || (isStatement && !(stopped(ended) && confirmed(open)));
 }
 
 /** Whether an entry that has ended certainly did so before the `open` one was last confirmed. @param {Fact} ended @param {Fact} open */

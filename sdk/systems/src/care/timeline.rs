@@ -49,9 +49,9 @@ pub(super) fn explicit_stops(entries: &[Entry<'_>]) -> Vec<ExplicitStop> {
             let stops = places.iter().copied().filter(|place| is_stop(&entries[*place]));
             let Some(stop) = stops.max_by_key(|place| stopped(&entries[*place])) else { continue };
             places.retain(|place| entries[*place].status.may_apply());
-            let open = places.len();
-            places.retain(|place| follows(&entries[stop], &entries[*place]));
-            found.push(ExplicitStop { stop, is_last: places.len() == open, ended: places });
+            let open = Vec::from_iter(places.iter().map(|place| &entries[*place]));
+            places.retain(|place| follows(&entries[stop], &entries[*place], &open));
+            found.push(ExplicitStop { stop, is_last: places.len() == open.len(), ended: places });
         }
     }
     found
@@ -84,18 +84,26 @@ fn grouped(
 }
 
 /// Whether `stop` is certainly later than the `open` entry, or is the order that it is based on.
-fn follows(stop: &Entry<'_>, open: &Entry<'_>) -> bool {
-    stopped(stop).zip(confirmed(open)).is_some_and(|(stop, open)| open.is_before(&stop))
-        || links(open, "basedOn")
-            .any(|(_, address)| stop.sources.iter().any(|own| own.resource == address))
+/// The link does not count if the entry is also based on one of the `others` that goes on.
+fn follows(stop: &Entry<'_>, open: &Entry<'_>, others: &[&Entry<'_>]) -> bool {
+    if stopped(stop).zip(confirmed(open)).is_some_and(|(stop, open)| open.is_before(&stop)) {
+        return true;
+    }
+    is_based_on(open, stop)
+        && !others.iter().any(|order| is_based_on(open, order) && !follows(stop, order, &[]))
+}
+
+fn is_based_on(entry: &Entry<'_>, order: &Entry<'_>) -> bool {
+    links(entry, "basedOn")
+        .any(|(_, address)| order.sources.iter().any(|own| own.resource == address))
 }
 
 /// Whether `ended` may say that the drug of the `open` entry is no longer taken.
-pub(super) fn may_end(ended: &Entry<'_>, open: &Entry<'_>) -> bool {
+pub(super) fn may_end(ended: &Entry<'_>, open: &Entry<'_>, others: &[&Entry<'_>]) -> bool {
     let is_statement = ended.kind == "MedicationStatement";
     let is_undated = stopped(ended).is_none() || confirmed(open).is_none();
     (is_stop(ended) || (is_statement && ended.status.text == "completed"))
-        && (follows(ended, open) || (is_statement && is_undated))
+        && (follows(ended, open, others) || (is_statement && is_undated))
 }
 
 /// Whether an entry that has ended certainly did so before the `open` one was last confirmed.

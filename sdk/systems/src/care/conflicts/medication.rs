@@ -39,7 +39,7 @@ fn comparison<'a>(said: &[&Entry<'a>], now: i64) -> Option<Comparison<'a>> {
     let (mut open, ended): (Vec<_>, Vec<_>) =
         said.iter().copied().partition(|it| it.status.may_apply());
     let newest = *open.iter().max_by_key(|it| confirmed(it))?;
-    let is_stop = |it: &Entry<'a>| may_end(it, newest);
+    let is_stop = |it: &Entry<'a>| may_end(it, newest, &open);
     let ended = ended.into_iter().filter(|it| is_stop(it) || !ended_before(it, newest));
     let opposed = from_other_systems(&open, ended, is_stop);
     if !opposed.is_empty() {
