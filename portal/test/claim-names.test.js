@@ -3,6 +3,7 @@ import { test } from "node:test";
 import "./rendered.js";
 
 const { isPaidToMember, planName } = await import("../web/app/claims/names.js");
+const { serviceNames } = await import("../web/app/claim.js");
 
 const paper = (letter, deductible) => ({
   billed: "USD",
@@ -32,6 +33,13 @@ test("plans with the same terms have different names", () => {
   const [one, other] = namesOf(paper("a", 0), paper("b", 0));
   assert.match(one, /deductible \(created .*, aaaaaaaa\)$/);
   assert.notEqual(one, other);
+});
+
+test("a service whose code has two spellings is named once, by the name of its system", () => {
+  const line = (code, charge) => ({ code, charge, diagnoses: [] });
+  assert.deepEqual(serviceNames([line("http://www.ama-assn.org/go/cpt|99213", 100), line("cpt|99213", 0)]), [
+    "CPT 99213",
+  ]);
 });
 
 test("a remittance goes to a member only if its payee is one of its patients", () => {

@@ -329,9 +329,9 @@ test("an order is not current if the statement of the same course ended years ag
   assert.doesNotMatch(await pageText("medications", [request, statement("2016-01-01")]), /Older prescriptions/);
 });
 
-test("an old order, and a course that should be over, do not read as plainly current", async () => {
+test("an old order gives its year without doubt, and a course that should be over is doubted", async () => {
   const page = (text, authoredOn) => pageText("medications", [order({ text }, { authoredOn })]);
-  assert.match(await page("1 daily", "2019-05-28"), /may no longer be in use\. Drug 5 mg tablet From 2019/);
+  assert.match(await page("1 daily", "2019-05-28"), /^Current medications Drug 5 mg tablet Dated 2019 1 daily/);
   assert.match(await page("1 daily for 5 days", daysAgo(60)), /Drug 5 mg tablet May have ended/);
   for (const text of [await page("1 daily", daysAgo(400)), await page("1 daily for 5 days", daysAgo(3))])
     assert.match(text, /^Current medications Drug 5 mg tablet 1 daily/);

@@ -1,5 +1,6 @@
 // A claim as its insurer, its clinician and its patient see it.
 
+import { canonicalCode } from "../../../sdk/javascript/src/claims/codes.js";
 import { currency } from "../../../sdk/javascript/src/claims/currencies.js";
 import { dayText } from "../../../sdk/javascript/src/claims/days.js";
 import { services } from "../../../sdk/javascript/src/claims/record.js";
@@ -16,11 +17,14 @@ export const claimName = ({ id }, known) =>
   t("Claim {number}", { number: known?.number && known.number !== id ? known.number : id.slice(0, 8) });
 
 /** @param {string} code `system|code` */
-export const serviceName = (code) => codeName(code.replace(/\|?[^|]*$/, ""), code.replace(/.*\|/, ""));
+export function serviceName(code) {
+  const standard = canonicalCode(code);
+  return codeName(standard.replace(/\|?[^|]*$/, ""), standard.replace(/.*\|/, ""));
+}
 
-/** @param {ClaimRecord["lines"]} lines */
+/** A claim can carry one code in several spellings. @param {ClaimRecord["lines"]} lines */
 export const serviceNames = (lines) =>
-  services(lines).map((codes) => codes.map((it) => serviceName(it.code)).join(", "));
+  services(lines).map((codes) => [...new Set(codes.map((it) => serviceName(it.code)))].join(", "));
 
 /** With the currency's own number of decimals. @param {number | bigint} minor @param {string} code */
 export function billedMoney(minor, code) {

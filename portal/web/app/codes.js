@@ -4,7 +4,16 @@ import { t } from "./texts.js";
 import { said } from "./words.js";
 
 const [CVX, LOINC, SNOMED] = ["http://hl7.org/fhir/sid/cvx", "http://loinc.org", "http://snomed.info/sct"];
-const LISTS = { [CVX]: "CVX", [LOINC]: "LOINC", [SNOMED]: "SNOMED CT" };
+const LISTS = {
+  [CVX]: "CVX",
+  [LOINC]: "LOINC",
+  [SNOMED]: "SNOMED CT",
+  "http://www.ama-assn.org/go/cpt": "CPT",
+  "http://www.cms.gov/Medicare/Coding/HCPCSReleaseCodeSets": "HCPCS",
+  "http://www.nlm.nih.gov/research/umls/rxnorm": "RxNorm",
+  "http://hl7.org/fhir/sid/ndc": "NDC",
+  "http://www.ada.org/cdt": "CDT",
+};
 const WORDS = [
   [CVX, "207 208 210 211 212 213 217 218 219 221 228 229 300 301 302 308 309 310 311 312 313", "COVID-19"],
   [CVX, "03", t("Measles, mumps, rubella")],

@@ -41,5 +41,6 @@ export function staffPicker(me, label, people, unlisted = new Set(), name = "who
     status.textContent = "";
     if (typed) timer = window.setTimeout(() => find(typed).catch((error) => filled(status, told(error))), TYPING_MS);
   };
-  return [field(t("Search by name"), "search", { type: "search", required: false, input }), status, chooser];
+  const help = me.role === "patient" ? t("Type a whole first or last name, then select the person below.") : undefined;
+  return [field(t("Search by name"), "search", { type: "search", required: false, input }, help), status, chooser];
 }

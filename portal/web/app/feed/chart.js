@@ -88,7 +88,8 @@ async function unseenEntries(health, seen) {
     const mark = { id: entry.sources[0].resource, state: stateOf(entry), storedAs: versions.join() };
     const novelty = noveltyOf(seen, mark);
     if (novelty === "seen") continue;
-    const isHistory = novelty === "new" && !isRecent(entry, health.me.now());
+    // An undated "no known allergy" must not be the news, while the real allergies are history.
+    const isHistory = novelty === "new" && (!isRecent(entry, health.me.now()) || (entry.isDenial && !dateOf(entry)));
     const item = { ...mark, entry, topic, title: pressures.get(entry) ?? nameOf(entry) };
     if (appointments.has(entry)) {
       const news = appointmentNews(/** @type {Booked} */ (entry), novelty === "changed", moves.get(entry));
@@ -162,7 +163,8 @@ function stateOf(entry) {
 
 /** A medicine that was stopped must not read like a new one. @param {Entry} entry */
 function nameOf(entry) {
-  const { status, isProhibition } = entry;
+  const { isProhibition } = entry;
+  const status = entry.statusCode === "unknown" && !isProhibition ? t("status unknown") : entry.status;
   const name = shownName(entry);
   return status && (isProhibition || !hasRoutineStatus(entry)) ? `${apart(name)} (${status})` : apart(name);
 }

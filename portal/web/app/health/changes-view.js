@@ -16,7 +16,8 @@ import { diagnosesAt, medicineChangesAt, undatedStops } from "./visit-changes.js
 
 const UNDATED_UNFOLDED_MAX = 5;
 /** The chart's remark, in English and German. It says nothing new on the page of that visit. */
-const NAMES_ITS_VISIT = /^(from a hospital stay|aus einem Krankenhausaufenthalt)/;
+const NAMES_ITS_VISIT =
+  /^(from a hospital stay|prescribed in hospital|aus einem Krankenhausaufenthalt|im Krankenhaus oder)/;
 
 /** In the order in which they are shown. @type {Record<Kind, string>} */
 const HEADINGS = {

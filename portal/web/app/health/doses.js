@@ -15,7 +15,7 @@ import { t, writtenDay } from "../texts.js";
 import { nameOf } from "./contacts.js";
 import { instructionsOf, withoutSupply } from "./instructions.js";
 import { amountOf, amountsIn, hoursIn, intervalsIn, isAmong, mentions, saysAsNeeded } from "./phrases.js";
-import { isOnlyCode, withoutSemanticTags } from "./plain.js";
+import { isOnlyCode, plainRange, withoutSemanticTags } from "./plain.js";
 
 /** @import { Fhir, wordsOf } from "../sdk/care.js" */
 /** @typedef {ReturnType<typeof wordsOf>} Words */
@@ -93,7 +93,7 @@ function amountParts(dosage, name, said, words) {
     (!part.type || /ordered|calculated|admin-amount/i.test(JSON.stringify(part.type)));
   if (!parts.every(isPlain)) {
     const doseAndRate = parts.map((part) => only(part, Object.keys(part).filter(isAmountField)));
-    const text = words.dosage({ doseAndRate });
+    const text = dailyAmount(doseAndRate, words) || words.dosage({ doseAndRate });
     return [{ text, isSaid: mentions(said, text), differs: false }];
   }
   const written = amountsIn(said);
@@ -116,6 +116,13 @@ function amountParts(dosage, name, said, words) {
   const unsaid = first && { ...first, text: listed([first.text, ...others.map((part) => `(${part.text})`)], " ") };
   if (unsaid && written.length > 0) unsaid.text = t("{amount} per dose", { amount: unsaid.text });
   return [...[...byAmount.values()].filter((part) => part.isSaid || part.differs), ...(unsaid ? [unsaid] : [])];
+}
+
+/** An amount per day is coded as a rate, but that word suggests an infusion. @param {Fhir[]} parts @param {Words} words */
+function dailyAmount([part, ...others], words) {
+  const rate = part.rateQuantity ?? part.rateRange;
+  const isDaily = /\/d$/.test(word((rate?.high ?? rate)?.code));
+  return isDaily && !others.length && Object.keys(part).length === 1 ? plainRange(words.value(rate)) : "";
 }
 
 /** @param {string} field */

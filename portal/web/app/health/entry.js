@@ -8,6 +8,7 @@ import { detailLine, detailsOf } from "./details.js";
 import { writtenParts } from "./documents.js";
 import { shownName } from "./names.js";
 import { withoutRepeats } from "./plain.js";
+import { remarksOf } from "./preliminary.js";
 import { tagsOf } from "./tags.js";
 import { mayApply } from "./topics.js";
 import { readings } from "./values.js";
@@ -17,7 +18,7 @@ import { readings } from "./values.js";
 /** @import { Health } from "./load.js" */
 /**
  * Without `health` there are no ledger sources, as for a file from a shared link.
- * @typedef {{ health?: Health, actionsFor?(entry: Entry): Child, isCompact?: boolean, isStatusExplained?: boolean }} View a compact row unfolds into the whole entry, and a list can explain a missing status for all its rows
+ * @typedef {{ health?: Health, actionsFor?(entry: Entry): Child, isCompact?: boolean, isStatusExplained?: boolean, isPreliminary?: boolean }} View a compact row unfolds into the whole entry, a list can explain a missing status for all its rows, and a page can say that they are preliminary
  */
 
 /** Prints and exports have no `actionsFor`, and so no link to ask either. @param {View} view @param {Entry} entry */
@@ -28,13 +29,15 @@ export const rowActions = ({ health, actionsFor }, entry) =>
 export function entryRow(view, entry, repeats = []) {
   const buttons = () => rowActions(view, entry);
   const anchor = { "data-entry": entryAnchor(entry) };
-  if (!view.isCompact) return h("li", anchor, entryBody(view, entry, repeatFold(view, repeats)), buttons());
-  const notes = /^(Allergy|Medication|Flag|Consent)/.test(entry.type) ? detailsOf(entry).main.filter(isCaution) : [];
+  const reports = reportLines(entry, repeats);
+  if (!view.isCompact) return h("li", anchor, entryBody(view, entry, repeatFold(view, repeats), reports), buttons());
+  const notes = /^(Allergy|Medication|Flag|Consent)/.test(entry.type) ? cautionsOf(entry) : [];
   const summary = h(
     "span",
     { class: "entry" },
     essentials(view, entry),
     notes.map((it) => detailLine(it, "small")),
+    reports,
   );
   const rest = () =>
     h(
@@ -56,12 +59,29 @@ function repeatFold(view, repeats) {
   return h("details", { class: "more-details repeats" }, title, list);
 }
 
-/** @param {import("../sdk/care.js").Detail} detail */
-const isCaution = ({ key = "" }) => ["note", "modifier extension", "provision"].includes(key);
+/** The fields that even a compact row shows. @param {Entry} entry */
+const cautionsOf = (entry) =>
+  detailsOf(entry).main.filter(
+    ({ key = "" }) => ["note", "modifier extension"].includes(key) || (key === "provision" && !entry.onlyPermitsUse),
+  );
 
-/** @param {View} view @param {Entry} entry @param {Child} [last] */
-export const entryBody = (view, entry, last) =>
-  h("div", { class: "entry" }, essentials(view, entry), particulars(entry), dateAndSources(view, entry), last);
+/** What the statements in an order's row add to it: another dose, and their notes. @param {Entry} entry @param {Entry[]} repeats */
+export function reportLines(entry, repeats) {
+  const statements = repeats.filter((other) => other.type === "MedicationStatement");
+  if (!statements.length) return [];
+  const doseOf = (/** @type {Entry} */ { shortDose = [] }) => shortDose.join("; ");
+  const doses = new Set(statements.map(doseOf).filter((dose) => dose && dose !== doseOf(entry)));
+  const notes = new Map(statements.flatMap(cautionsOf).map((note) => [note.text, note]));
+  for (const { text } of cautionsOf(entry)) notes.delete(text);
+  return [
+    ...Array.from(doses, (dose) => h("span", { class: "dose" }, t("Reported as taken: {dose}", { dose }))),
+    ...Array.from(notes.values(), (note) => detailLine(note, "small")),
+  ];
+}
+
+/** @param {View} view @param {Entry} entry @param {Child} [last] @param {Child} [reports] */
+export const entryBody = (view, entry, last, reports) =>
+  h("div", { class: "entry" }, essentials(view, entry), reports, particulars(entry), dateAndSources(view, entry), last);
 
 /** @param {View} view @param {Entry} entry */
 const essentials = (view, entry) => [
@@ -70,7 +90,7 @@ const essentials = (view, entry) => [
   ...doseLines(entry),
   reactionLine(entry),
   ...readings(entry, { isExact: true }),
-  ...(entry.remarks ?? []).map(
+  ...remarksOf(view, entry).map(
     (it) => entry.type !== "Observation" && h("span", { class: "entry-detail", dir: "auto" }, it),
   ),
 ];

@@ -4,9 +4,10 @@ import { h } from "../dom.js";
 import { faint, onDemand, rows } from "../parts.js";
 import { t } from "../texts.js";
 import { detailsOf } from "./details.js";
-import { entryRow } from "./entry.js";
+import { entryRow, reportLines } from "./entry.js";
 import { isUnnamed, shownName } from "./names.js";
-import { isOldOrder, lacksStatus } from "./tags.js";
+import { hasPassed, lacksStatus } from "./tags.js";
+import { mayApply } from "./topics.js";
 
 /** @import { View } from "./entry.js" */
 /** @import { Entry } from "./model.js" */
@@ -20,7 +21,7 @@ const SMALL_LINE_CHARS = 40;
 const TAG_CHARS = 12;
 
 /** Entries share a row only if the one that leads can hide nothing that the others would warn of. @param {View} view @param {Entry} entry */
-function repeatKey({ health }, entry) {
+function repeatKey(view, entry) {
   if (!/^(Condition|AllergyIntolerance|Medication(Request|Statement))$/.test(entry.type) || isUnnamed(entry))
     return entry;
   const isCondition = entry.type === "Condition";
@@ -35,9 +36,44 @@ function repeatKey({ health }, entry) {
     [entry.shortDose, entry.differingDoses, entry.shortReactions ?? entry.reactions, distinguishing],
     [entry.isHighRisk, entry.isUrgent, entry.isProposal, Boolean(entry.conflicts), entry.flaws, entry.mayHaveRunOut],
     isCondition || entry.remarks,
-    entry.sources.some((source) => source.role === "practitioner"),
-    entry.sources.every((source) => health?.byId.get(source.record)?.hidden),
+    originKey(view, entry),
   ]);
+}
+
+/** Whether it comes from a hospital, and whether it is hidden. @param {View} view @param {Entry} entry */
+const originKey = ({ health }, { sources }) =>
+  [
+    sources.some((source) => source.role === "practitioner"),
+    sources.every((source) => health?.byId.get(source.record)?.hidden),
+  ].join();
+
+/** Whether the statement says that this order is being taken, and warns of nothing else. @param {View} view @param {Entry} statement @param {Entry} order */
+function isReportOf(view, statement, order) {
+  const isLinked = order.sources.some(({ resource }) => statement.course?.basedOn.includes(resource));
+  if (!isLinked || order.type !== "MedicationRequest" || order.isProhibition || order.isProposal) return false;
+  const hasWarning =
+    statement.conflicts || statement.flaws || statement.remarks || statement.differingDoses?.some(Boolean);
+  // An expired prescription says so itself, and casts no doubt on the statement.
+  const isEquallySure = statement.mayHaveRunOut === order.mayHaveRunOut || hasPassed(order.validUntil);
+  return (
+    !hasWarning &&
+    isEquallySure &&
+    [statement, order].every((entry) => entry.statusCode === "active" && mayApply(entry)) &&
+    shownName(statement).toLowerCase() === shownName(order).toLowerCase() &&
+    originKey(view, statement) === originKey(view, order)
+  );
+}
+
+/** Statements join the row of the order that they are based on. @param {View} view @param {Entry[][]} groups */
+function withReports(view, groups) {
+  const kept = [];
+  for (const group of groups) {
+    const isReport = group.every((entry) => entry.type === "MedicationStatement" && entry.course?.basedOn.length);
+    const orders = isReport && groups.find((other) => other.some((order) => isReportOf(view, group[0], order)));
+    if (orders && orders !== group) orders.push(...group);
+    else kept.push(group);
+  }
+  return kept;
 }
 
 /** An entry with a status leads its repeats, and then one with a severity. @param {View} view @param {Entry[]} entries */
@@ -50,7 +86,8 @@ function repeatsIn(view, entries) {
     groups.push(...(isOneSeverity ? [same] : bySeverity.values()));
   }
   const rank = (/** @type {Entry} */ entry) => 2 * Number(lacksStatus(entry)) + Number(!severityOf(entry));
-  return groups.map((same) => same.toSorted((one, other) => rank(one) - rank(other)));
+  const ranked = groups.map((same) => same.toSorted((one, other) => rank(one) - rank(other)));
+  return withReports(view, ranked);
 }
 
 /** @param {Entry} entry */
@@ -98,7 +135,7 @@ function overflowOf(groups, linesMax) {
   let lines = 0;
   for (const group of groups) {
     const [entry] = group;
-    lines += linesOf(entry);
+    lines += linesOf(entry) + 2 * reportLines(entry, group.slice(1)).length;
     if (lines > linesMax && !entry.isHighRisk && !entry.conflicts) rest.push(group);
   }
   return rest.length > 1 ? rest : [];
@@ -122,13 +159,8 @@ function notesFor(view, groups) {
   // Allergies keep their order, which puts the most dangerous first.
   const keepsTags =
     unsure.length < groups.length && (unsure.length <= TAGGED_ROWS_MAX || groups[0][0].type === "AllergyIntolerance");
-  return (/** @type {Entry[]} */ group) => {
-    if (view.isStatusExplained) return "";
-    if (lacksStatus(group[0]) && !keepsTags)
-      return t("The hospital's records do not say whether the following still apply.");
-    const isOld = group.every(isOldOrder);
-    return isOld ? t("These are over two years old. They were never closed, but may no longer be in use.") : "";
-  };
+  const note = t("The hospital's records do not say whether the following still apply.");
+  return (/** @type {Entry[]} */ [first]) => (!view.isStatusExplained && lacksStatus(first) && !keepsTags ? note : "");
 }
 
 /** @param {View} view @param {Entry[][]} groups @param {(group: Entry[]) => string} noteOf */

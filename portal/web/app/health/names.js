@@ -19,11 +19,11 @@ const NAMELESS = [
 /** The chart's name for an entry that has none, in English and German. @param {Pick<Entry, "name">} entry */
 export const isUnnamed = ({ name }) => /^Unnamed | ohne (Namen|Bezeichnung)/.test(name);
 
-/** @param {Pick<Entry, "type" | "name" | "hasOnlyCode">} entry */
-export function shownName({ type, name, hasOnlyCode }) {
+/** @param {Pick<Entry, "type" | "name" | "hasOnlyCode"> & { strength?: string }} entry */
+export function shownName({ type, name, hasOnlyCode, strength }) {
   if (hasOnlyCode) return NAMELESS.find(([types]) => types.test(type))?.[1] ?? t("Entry without a name");
   const plain = withoutSemanticTags(name);
-  if (type.startsWith("Medication")) return productName(plain);
+  if (type.startsWith("Medication")) return strength ? `${productName(plain)} ${strength}` : productName(plain);
   return type === "AllergyIntolerance" ? withoutRepeatedParts(plain) : plain;
 }
 
@@ -33,13 +33,18 @@ function productName(name) {
   return inner ? productName(inner) : (/^(.{3,80}?) \((\1 [^()]+)\)$/i.exec(name)?.[2] ?? name);
 }
 
+/** @param {string} text */
+const wordsIn = (text) => new Set(text.toLowerCase().match(/[\p{L}\p{N}]+/gu));
+
 /** The chart names an allergy by its code and its substances, as in "Peanut allergy, Peanut". @param {string} name */
 function withoutRepeatedParts(name) {
   /** @type {string[]} */
   const kept = [];
   for (const part of name.split(", ")) {
     const isRepeated = kept.some((earlier) => ` ${earlier} `.toLowerCase().includes(` ${part} `.toLowerCase()));
-    if (!isRepeated) kept.push(part);
+    // A name that is a whole sentence is often followed by its own words in another order.
+    const isReworded = kept.at(-1)?.endsWith(".") && wordsIn(part).isSubsetOf(wordsIn(kept.join(" ")));
+    if (!isRepeated && !isReworded) kept.push(part);
   }
   return kept.join(", ");
 }

@@ -30,7 +30,8 @@ export function plainUnits(text) {
 }
 
 /** `2 mmol/L to 3.4 mmol/L` becomes `2 to 3.4 mmol/L`. @param {string} range */
-export const plainRange = (range) => plainUnits(range).replace(/^(-?[\d.,]+) (\S+) (\p{L}+ -?[\d.,]+ \2)$/u, "$1 $3");
+export const plainRange = (range) =>
+  plainUnits(range).replace(/^(-?[\d.,]+) (\S+(?: per \S+)?) (\p{L}+ -?[\d.,]+ \2)$/u, "$1 $3");
 
 const NUMBER = "(-?\\d+(?:\\.\\d+)?)";
 

@@ -10,6 +10,7 @@ import { plainRange } from "./plain.js";
 
 const NORMAL = /^(normal|reference|normal range|reference range|normbereich|referenzbereich)$/i;
 const NAMES_A_RANGE = /^\D{1,40}(range|bereich)$/i;
+const BOUNDS_AND_UNIT = /^((?:\d[\d.,]* ?)?[-–] ?\d[\d.,]*) ?([\p{L}%×]\S*)$/u;
 
 /** @param {Fhir} part an Observation or a component @param {Words} words */
 export const rangeLines = (part, words) => items(part?.referenceRange).map((range) => rangeLine(range, words));
@@ -28,9 +29,12 @@ function rangeLine(range, words) {
   const kind = [type, isLabel ? text : ""].find((name) => name && !NORMAL.test(name));
   const numbers = numbersIn(text);
   const isRepeat = numbers.length > 0 && `${numbers}` === `${numbersIn(span)}` && !/\p{L}{5}/u.test(text);
+  // Bounds without a unit can come with a text that repeats them and adds the unit.
+  const [, bounds = "", unit] = BOUNDS_AND_UNIT.exec(text) ?? [];
+  const addsUnit = !isRepeat && /\d$/.test(span) && bounds !== "" && `${numbersIn(bounds)}` === `${numbersIn(span)}`;
   const parts = [
-    span,
-    !isLabel && !isRepeat && text.replace(/^(\d[\d.,]*) ?- ?(?=\d[\d.,]*( |$))/, "$1–"),
+    addsUnit ? `${span} ${unit}` : span,
+    !isLabel && !isRepeat && !addsUnit && text.replace(/^(\d[\d.,]*) ?- ?(?=\d[\d.,]*( |$))/, "$1–"),
     ...at(range, "appliesTo").map((group) => nameOf(group) || words.value(group)),
     range.age && t("age {range}", { range: plainRange(words.value(range.age)) }),
   ];

@@ -6,9 +6,10 @@ import { t } from "../texts.js";
 import { appointmentRow, appointmentsOf } from "./appointments.js";
 import { pagedList, wholeList } from "./lists.js";
 import { alerts, missing, unstructured } from "./notices.js";
+import { areAllPreliminary, preliminaryNotice } from "./preliminary.js";
 import { allResults } from "./results.js";
 import { medicineLists, noAllergies, summary } from "./summary.js";
-import { currentOf, medicationsOf, otherEntries, TOPICS } from "./topics.js";
+import { currentOf, entriesByTopic, medicationsOf, otherEntries, TOPICS } from "./topics.js";
 import { visitList } from "./visits.js";
 
 /** @import { Child } from "../dom.js" */
@@ -34,7 +35,13 @@ const SECTIONS = {
     );
   },
   allergies: (view) =>
-    byPhase(view, view.health.chart.allergies, t("Current allergies"), noAllergies(), t("Inactive allergies")),
+    byPhase(
+      view,
+      view.health.chart.allergies,
+      t("Current allergies"),
+      noAllergies(view.health),
+      t("Inactive allergies"),
+    ),
   conditions: (view) =>
     byPhase(
       view,
@@ -77,10 +84,13 @@ export function topicLinks(base, here, more = []) {
   return topics;
 }
 
-/** An unknown topic gives the summary. @param {ChartView} view @param {string} base @param {string} topic @returns {Child[]} */
-export function section(view, base, topic) {
-  if (!Object.hasOwn(SECTIONS, topic)) return summary(view, base);
-  const [{ health }, { types, icon }] = [view, TOPICS[topic]];
+/** An unknown topic gives the summary. @param {ChartView} given @param {string} base @param {string} topic @returns {Child[]} */
+export function section(given, base, topic) {
+  if (!Object.hasOwn(SECTIONS, topic)) return summary(given, base);
+  const [{ health }, { title, types, icon }] = [given, TOPICS[topic]];
+  const others = () => otherEntries(health.chart).flatMap(([, entries]) => entries);
+  const entries = new Map(entriesByTopic(health.chart)).get(title) ?? others();
+  const view = { ...given, isPreliminary: topic !== "notes" && areAllPreliminary(entries) };
   const hint =
     health.patient === health.me.id
       ? t("Entries appear here once your hospital sends them.")
@@ -88,6 +98,7 @@ export function section(view, base, topic) {
   return [
     topic !== "other" && alerts(health, types),
     missing(health, types),
+    preliminaryNotice(view),
     SECTIONS[topic](view) || h("div", { class: "card" }, empty(icon, t("Nothing recorded yet"), hint)),
     topic !== "notes" && unstructured(health),
   ];

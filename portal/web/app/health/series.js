@@ -10,6 +10,7 @@ import { explanationOf } from "./explanations.js";
 import { shownName } from "./names.js";
 import { isOnlyCode } from "./plain.js";
 import { plotsOf } from "./plots.js";
+import { remarksOf } from "./preliminary.js";
 import { tagsOf } from "./tags.js";
 import { resultsOf } from "./topics.js";
 import { dateOf, readings, SHORT_CHARS_MAX } from "./values.js";
@@ -117,7 +118,7 @@ function latestValue(view, entry, showsOrigin) {
     isEmpty && h("small", {}, t("No value is recorded.")),
     tagsOf(view, entry),
     entry.attachments && h("small", {}, t("With a document")),
-    entry.remarks?.map((it) => h("small", { class: "entry-detail" }, it)),
+    remarksOf(view, entry).map((it) => h("small", { class: "entry-detail" }, it)),
     detailsOf(entry).main.map((it) => detailLine(it, "small")),
     showsOrigin && h("small", {}, originOf(view, entry)),
   );

@@ -1,14 +1,15 @@
 // What applies today, on one page: for the patient, for a clinician, for an emergency and for paper.
 
 import { h } from "../dom.js";
-import { faint, link, panel, rows } from "../parts.js";
+import { faint, link, onDemand, panel, rows } from "../parts.js";
 import { t } from "../texts.js";
 import { listNote, wholeList } from "./lists.js";
 import { shownName } from "./names.js";
-import { alerts, missing, sources, unstructured } from "./notices.js";
+import { alerts, gapsIn, missing, sources, unstructured } from "./notices.js";
+import { areAllPreliminary, preliminaryNotice } from "./preliminary.js";
 import { isCritical, leadingResults } from "./results.js";
 import { seriesRow } from "./series.js";
-import { currentOf, medicationsOf, TOPICS } from "./topics.js";
+import { currentOf, directivesOf, medicationsOf, TOPICS } from "./topics.js";
 
 /** @import { Child } from "../dom.js" */
 /** @import { IconName } from "../icons.js" */
@@ -37,13 +38,24 @@ export function medicineLists(view, most = {}) {
   };
 }
 
-/** An empty list does not mean that there is no allergy. */
-export const noAllergies = () => t("No current allergy is recorded. That does not rule one out.");
+/** An empty list does not mean that there is no allergy. @param {ChartView["health"]} health */
+export const noAllergies = (health) =>
+  gapsIn(health, TOPICS.allergies.types).length > 0
+    ? t("Allergies may be missing here, because part of the chart could not be read. The rest lists no current one.")
+    : t("No current allergy is recorded. That does not rule one out.");
 
 /** @param {ChartView} full @param {string} [base] the address below which the topics have their pages; without it, nothing is folded and all tests are listed */
 export function summary(full, base) {
-  const [view, { health }] = [{ ...full, isCompact: base !== undefined }, full];
+  const { health } = full;
   const { chart } = health;
+  const tests = [...chart.results, ...chart.vitalSigns].flatMap((series) => series.latest);
+  const lists = [chart.flags, chart.allergies, chart.directives, chart.medications, chart.problems, chart.devices];
+  const view = {
+    ...full,
+    isCompact: base !== undefined,
+    isPreliminary: areAllPreliminary([...lists.flat(), ...tests]),
+  };
+  const { directives, consents } = directivesOf(chart);
   const topic = (/** @type {string} */ name, /** @type {Child[]} */ ...content) =>
     panel({ ...TOPICS[name], more: base && link(`${base}/${name}`, t("Show all")) }, ...content);
   const optional = (/** @type {IconName} */ icon, /** @type {string} */ title, /** @type {Entry[]} */ entries) =>
@@ -59,10 +71,10 @@ export function summary(full, base) {
     optional("alert", t("Warnings"), [...currentOf(chart.flags), ...forbidden]),
     topic(
       "allergies",
-      wholeList(view, currentOf(chart.allergies), noAllergies(), most?.allergies),
+      wholeList(view, currentOf(chart.allergies), noAllergies(health), most?.allergies),
       mention(t("Inactive allergies"), inactive),
     ),
-    optional("file", t("Advance directives"), chart.directives),
+    optional("file", t("Advance directives"), directives),
   ];
   const second = [
     topic(
@@ -91,14 +103,19 @@ export function summary(full, base) {
     ),
   );
   (isOneScreen ? first : second).push(conditions);
+  const consentsTitle = t("Consents to the use of data");
   const third = [
     topic("results", recentResults(view, base ? RECENT_RESULTS : Number.POSITIVE_INFINITY)),
     optional("pulse", t("Implants and devices"), currentOf(chart.devices)),
+    consents.length > 0 &&
+      (base
+        ? onDemand(`${consentsTitle} (${consents.length})`, () => wholeList(view, consents), "card")
+        : optional("file", consentsTitle, consents)),
   ];
   const parts = [first, second, third].map((it) => h("div", { class: "stack" }, it));
   const classes = ["summary", base && "compact", isOneScreen && "one-screen"].filter(Boolean).join(" ");
   const columns = h("div", { class: classes }, h("div", {}, parts));
-  return [alerts(health), missing(health), columns, unstructured(health), sources(health)];
+  return [alerts(health), missing(health), preliminaryNotice(view), columns, unstructured(health), sources(health)];
 }
 
 /** @param {string} label @param {Entry[]} entries */

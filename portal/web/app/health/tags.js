@@ -36,14 +36,12 @@ const cautions = (entry) => [
   ageTag(entry),
 ];
 
-/** @param {Entry} entry */
-export const isOldOrder = (entry) => !!entry.oldYear && !entry.isDenial && !entry.isProhibition;
-
-/** Why a medicine that nobody has ended may no longer be in use. @param {Entry} entry */
+/** Why a medicine that nobody has ended may no longer be in use. Age alone is no reason, so it gives only the year. @param {Entry} entry */
 export function ageTag(entry) {
   if (hasPassed(entry.validUntil)) return tag(t("Prescription has expired"), "warn");
   if (entry.mayHaveRunOut && !entry.isProhibition) return tag(t("May have ended"), "warn");
-  return isOldOrder(entry) && tag(t("From {year}", { year: `${entry.oldYear}` }), "plain");
+  const isOld = !!entry.oldYear && !entry.isDenial && !entry.isProhibition;
+  return isOld && tag(t("Dated {year}", { year: `${entry.oldYear}` }), "plain");
 }
 
 /** Whether the source does not say if it still applies. @param {Entry} entry */

@@ -39,13 +39,20 @@ export function medicationsOf({ medications }) {
   };
 }
 
+/** Some sources file a consent to the use of data as an advance directive. @param {Chart} chart */
+export const directivesOf = ({ directives }) => ({
+  directives: directives.filter((entry) => !entry.isAboutData),
+  consents: directives.filter((entry) => entry.isAboutData),
+});
+
 /** What has no topic of its own. @param {Chart} chart @returns {[string, Entry[]][]} */
 export const otherEntries = (chart) => [
   [t("Warnings"), chart.flags],
-  [t("Advance directives"), chart.directives],
+  [t("Advance directives"), directivesOf(chart).directives],
   [t("Implants and devices"), chart.devices],
   [t("Procedures"), chart.procedures],
   [t("Care plans, referrals and history"), chart.other],
+  [t("Consents to the use of data"), directivesOf(chart).consents],
   [t("Entered in error"), chart.enteredInError],
 ];
 

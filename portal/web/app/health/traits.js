@@ -1,14 +1,14 @@
 // What the pages need from an entry's FHIR resource, as plain data.
 
-import { isNonDrug } from "../../../../sdk/javascript/src/care/drugs.js";
+import { isNonDrug, substanceKey } from "../../../../sdk/javascript/src/care/drugs.js";
 import { PROPOSALS } from "../../../../sdk/javascript/src/care/tables.js";
-import { texts, word } from "../../../../sdk/javascript/src/care/values.js";
+import { items, texts, word } from "../../../../sdk/javascript/src/care/values.js";
 import { narrativeLayout, sectionsOf } from "../letters/read.js";
-import { encounterOf, isDenial, isProhibition, resourceOf } from "../sdk/care.js";
-import { bookingOf } from "./contacts.js";
+import { encounterOf, isDenial, isProhibition, resourceOf, targetOf } from "../sdk/care.js";
+import { bookingOf, nameOf } from "./contacts.js";
 import { shortDoses } from "./doses.js";
 import { dangerOf } from "./home-readings.js";
-import { isOnlyCode } from "./plain.js";
+import { isOnlyCode, plainUnits } from "./plain.js";
 import { rangeLines } from "./ranges.js";
 import { referralTraits } from "./referral-traits.js";
 import { ageTraits } from "./run-out.js";
@@ -22,6 +22,8 @@ import { visitTraits } from "./visit-traits.js";
 const NO_INFORMATION = /^(no-[a-z]+-info|1287211007|1631000175102)$/;
 const SAYS_NO_INFORMATION =
   /^(not on file|(patient )?not asked|unable to (assess|obtain)|no information( available| about \p{L}+)?|keine (angaben?|informationen?))$/iu;
+const RELEASE_OF_INFORMATION = "64292-6";
+const CARE_CONSENTS = ["treatment", "dnr", "hcd", "polst"];
 /** Many sources give these no category. */
 const ABOUT_LIFE = /\b(smok(ing|er)|tobacco|occupation|employment|drinks per|marital|raucher\w*)\b/i;
 
@@ -37,6 +39,30 @@ function isAnswer({ type, name }, resource) {
   const categories = texts(resource, "category.coding.code");
   if (categories.some((code) => /^(social-history|survey|sdoh)$/.test(code))) return true;
   return type === "Observation" && !categories.includes("laboratory") && ABOUT_LIFE.test(name);
+}
+
+/** Whether it is a consent to the release of information, and says nothing about treatment. @param {Fhir} resource */
+function isAboutData(resource) {
+  const codes = [...texts(resource, "scope.coding.code"), ...texts(resource, "category.coding.code")];
+  const isAboutCare = codes.some((code) => CARE_CONSENTS.includes(code)) || resource.provision?.code;
+  return resource.resourceType === "Consent" && codes.includes(RELEASE_OF_INFORMATION) && !isAboutCare;
+}
+
+/** Whether its provision only lists the purposes for which it may be used. @param {Fhir} resource */
+const onlyPermitsUse = ({ provision }) =>
+  provision?.type === "permit" && Object.keys(provision).sort().join() === "purpose,type";
+
+/** The strength of a product that is named only by its one ingredient. @param {Entry} entry @param {Fhir} resource @param {Words} words */
+function strengthOf(entry, { medicationReference }, words) {
+  if (!medicationReference || /\d/.test(entry.name)) return undefined;
+  const [ingredient, ...others] = items(targetOf(entry, medicationReference)?.ingredient);
+  const { numerator, denominator } = ingredient?.strength ?? {};
+  if (others.length > 0 || !numerator?.value || !(numerator.unit ?? numerator.code)) return undefined;
+  if (substanceKey(nameOf(ingredient.itemCodeableConcept)) !== substanceKey(entry.name)) return undefined;
+  const amount = words.value(numerator);
+  if (/\p{L}/u.test(word(denominator?.unit) || word(denominator?.code)))
+    return plainUnits(`${amount}/${words.value({ value: 1, ...denominator }).replace(/^1 /, "")}`);
+  return (denominator?.value ?? 1) === 1 ? plainUnits(amount) : undefined;
 }
 
 /** @param {Entry} entry @param {Words} words */
@@ -56,6 +82,9 @@ export function traitsOf(entry, words) {
     isToNonDrug: entry.type === "AllergyIntolerance" && isNonDrug(entry.name),
     isProhibition: isProhibition(entry),
     isAnswer: isAnswer(entry, resource),
+    isAboutData: isAboutData(resource),
+    onlyPermitsUse: onlyPermitsUse(resource),
+    strength: strengthOf(entry, resource, words),
     sections: entry.type === "Composition" ? sectionsOf(resource) : undefined,
     narrative: entry.details?.some((it) => it.key === "text") ? narrativeLayout(resource.text) : undefined,
     shortReactions: entry.reactions && shortReactions(resource, words),

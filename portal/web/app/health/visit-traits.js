@@ -56,6 +56,7 @@ function courseOf(medicine) {
     keys: [substanceKey(medicine.name), ...codes],
     ingredients: ingredients(medicine.name),
     replaces: targets(medicine, "priorPrescription"),
+    basedOn: targets(medicine, "basedOn"),
     isForWard: texts(resource, "category.coding.code").includes("inpatient"),
   };
 }

@@ -188,7 +188,7 @@ function addVisit(fact, now) {
     !categories.some((it) => HOME_CATEGORIES.includes(it));
   fact.isOfWard = ["MedicationRequest", "MedicationStatement"].includes(fact.type) && (isForWard || mayBeForWard);
   if (fact.isOfWard) {
-    if (isOver && end) fact.remark((w) => w.say("from a hospital stay that ended on {0}", w.date(day(end))));
+    if (isOver && end) fact.remark((w) => stayRemark(w.date(day(end)), isForWard, w));
     else fact.remark((w) => w.say("from a hospital stay"));
     if (isOver && isForWard) fact.end();
     else if (isOver && fact.mayApply) plain.phase = "unknown";
@@ -203,6 +203,12 @@ function addVisit(fact, now) {
   // Results and drugs are put in order by their dates, and a visit can last for weeks.
   if (isUndated && !["Result", "VitalSign", "Medication"].includes(fact.topic)) plain.date = start;
 }
+
+/** A prescription at discharge must not read as if it had ended with the stay. @param {string} end @param {boolean} isForWard @param {import("./wording.js").Wording} w */
+const stayRemark = (end, isForWard, w) =>
+  w.isDisplay && !isForWard
+    ? w.say("prescribed in hospital or at discharge on {0}", end)
+    : w.say("from a hospital stay that ended on {0}", end);
 
 /** That a visit is over does not say that its diagnosis has resolved. @param {Fact} fact */
 export const isOfPastVisit = (fact) => fact.topic === "Problem" && fact.hasLapsed && !fact.isReplaced && !fact.status;

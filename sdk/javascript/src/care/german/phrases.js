@@ -104,6 +104,7 @@ export const PHRASES = {
   "its document is preliminary": "das zugehörige Dokument ist vorläufig",
   "marked in a list as {0}": "in einer Liste gekennzeichnet als {0}",
   "removed from a list": "aus einer Liste entfernt",
+  "prescribed in hospital or at discharge on {0}": "im Krankenhaus oder bei der Entlassung am {0} verordnet",
   "from a hospital stay that ended on {0}": "aus einem Krankenhausaufenthalt, der am {0} endete",
   "from a hospital stay": "aus einem Krankenhausaufenthalt",
   "from a visit on {0}": "aus einem Besuch am {0}",
