@@ -4,12 +4,26 @@ import { filled, h } from "./dom.js";
 import { field, person } from "./forms.js";
 import { plain } from "./search.js";
 import { t } from "./texts.js";
-import { told } from "./trouble.js";
+import { Mistake, told } from "./trouble.js";
 
 /** @import { Session } from "./session.js" */
 
 /** How long typing must pause before the portal is asked. */
 const TYPING_MS = 250;
+
+/**
+ * Nobody can be given keys before their first sign-in, so a permission would open nothing. If the lookup fails, the grant itself says why.
+ * @param {Session} me @param {string} reader
+ */
+export async function refuseIfNotSetUp(me, reader) {
+  const account = await me.contracts.identity.get(reader).catch(() => undefined);
+  if (account && !account.encryptionKey)
+    throw new Mistake(
+      t("{name} has not finished setting up their account. Try again once they have signed in.", {
+        name: me.nameOf(reader),
+      }),
+    );
+}
 
 /**
  * A search field and the choice that it fills; the choice is named "who" unless `name` says otherwise.

@@ -11,7 +11,7 @@ import { card, deferred, faint, folded, onDemand, row, tiles } from "../../parts
 import { ended, inactiveAmong, inForce, permissionList } from "../../permissions.js";
 import { all, randomId } from "../../sdk.js";
 import { go } from "../../shell.js";
-import { staffPicker } from "../../staff.js";
+import { refuseIfNotSetUp, staffPicker } from "../../staff.js";
 import { syncAccounts } from "../../sync-accounts.js";
 import { day, t } from "../../texts.js";
 import { downtimeCopies } from "./downtime-copies.js";
@@ -130,6 +130,7 @@ function granting(me, documents, lasting, unlisted) {
     if (typed.has("writes")) verbs.push("submit");
     if (typed.has("refers")) verbs.push("forward");
     const subject = typed.text("who");
+    await refuseIfNotSetUp(me, subject);
     const { keyless } = await me.person.consent.give({
       grantee: { subject },
       verbs,

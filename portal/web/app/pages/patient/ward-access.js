@@ -10,7 +10,7 @@ import { actions, faint, link, panel, row, rows } from "../../parts.js";
 import { inactiveAmong, inForce, permissionList } from "../../permissions.js";
 import { all, randomId } from "../../sdk.js";
 import { go } from "../../shell.js";
-import { staffPicker } from "../../staff.js";
+import { refuseIfNotSetUp, staffPicker } from "../../staff.js";
 import { day, t } from "../../texts.js";
 import { Mistake } from "../../trouble.js";
 
@@ -37,6 +37,7 @@ function sharing(me, { patient, until, exceptTags }, lasting) {
     const [subject, { consent }] = [text("who"), contractsFor(me, patient)];
     if (lasting.some((it) => isBlockOn(it, subject)))
       throw new Mistake(t("This clinician is blocked. Unblock them first."));
+    await refuseIfNotSetUp(me, subject);
     const grant =
       (await all(consent.listMine)).find(
         (it) => it.id === id && "subject" in it.grantee && it.grantee.subject === subject,
