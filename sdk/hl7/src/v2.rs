@@ -11,6 +11,7 @@ mod message;
 mod originals;
 mod registrations;
 mod results;
+mod reuse;
 mod segment;
 mod subject;
 mod values;
@@ -50,7 +51,9 @@ const UNREAD_TYPES: [(&[&str], &str); 7] = [
 ];
 
 pub(crate) fn fold(messages: &[&Message], settings: &Settings) -> Vec<Chart> {
-    registrations::families(event::in_order(messages, settings)).into_iter().map(chart).collect()
+    let mut events = event::in_order(messages, settings);
+    reuse::separate(&mut events);
+    registrations::families(events).into_iter().map(chart).collect()
 }
 
 fn chart(Family { patient, patients, events, mut gaps }: Family<'_>) -> Chart {

@@ -21,6 +21,11 @@ const KINDS: [(&str, &str); 11] = [
     ("426232007", "environment"),
     ("232347008", "environment"),
 ];
+/// Parts of the names of those kinds.
+const KIND_WORDS: [&str; 8] =
+    ["allerg", "intoler", "adverse", "drug", "medic", "food", "environment", "substance"];
+/// The template of a reaction.
+const REACTION: &str = "2.16.840.1.113883.10.20.22.4.9";
 /// "Substance" and "drug or medicament".
 const ANY_SUBSTANCE: [&str; 2] = ["105590001", "410942007"];
 
@@ -38,7 +43,7 @@ pub(super) fn read(concern: Concern<'_>, reader: &Reader<'_>) -> Result<Entry, U
         return Err("an allergy has several substances");
     }
     let mut code = reader.concept(agent.at("code"));
-    let mut name = first([reader.name(agent.at("code")), reader.text(agent.at("name"))]);
+    let mut name = reader.substance(agent);
     // The value can name the allergy itself, as in "allergy to penicillin".
     let is_assertion = observation.at("code").get("code") == "ASSERTION";
     if name.is_empty() && code.is_null() && kind.is_none() && is_assertion {
@@ -46,7 +51,12 @@ pub(super) fn read(concern: Concern<'_>, reader: &Reader<'_>) -> Result<Entry, U
         name = reader.name(value);
     }
     if name.is_empty() && !code.is_null() {
-        name = reader.text(observation.at("text"));
+        // The words for the kind of allergy can name its substance instead.
+        let words = reader.text(value.at("originalText"));
+        let is_kind = KIND_WORDS.iter().any(|word| words.to_lowercase().contains(word));
+        name = first(
+            [reader.text(observation.at("text"))].into_iter().chain((!is_kind).then_some(words)),
+        );
     }
     let is_general =
         codings(agent.at("code")).any(|coding| ANY_SUBSTANCE.contains(&coding.get("code")));
@@ -104,8 +114,12 @@ fn add_reactions(
     reader: &Reader<'_>,
 ) {
     let overall = first([severity(observation, reader), severity(act, reader)]);
+    let beside = act
+        .related("observation")
+        .filter(|(link, _)| act.name == "act" && link.get("typeCode") == "MFST");
     for (link, related) in observation
         .related("observation")
+        .chain(beside)
         .filter(|(link, related)| !link.is_negated() && !related.is_negated())
     {
         if related.at("code").get("code") == "82606-5" {
@@ -116,7 +130,9 @@ fn add_reactions(
                 _ => "",
             }
             .into();
-        } else if link.get("typeCode") == "MFST" && related.at("code").get("code") != "SEV" {
+        } else if (link.get("typeCode") == "MFST" || related.has_template(REACTION))
+            && related.at("code").get("code") != "SEV"
+        {
             let mut sign = reader.concept(related.at("value"));
             sign["text"] =
                 first([reader.name(related.at("value")), reader.text(related.at("text"))]).into();
@@ -143,13 +159,12 @@ fn severity(statement: &Element, reader: &Reader<'_>) -> String {
     let found = related.find(|observation| {
         observation.at("code").get("code") == "SEV" && !observation.is_negated()
     });
-    let Some(value) = found.map(|observation| observation.at("value")) else {
-        return String::new();
-    };
+    let Some(found) = found else { return String::new() };
+    let value = found.at("value");
     match value.known("code") {
         "255604002" => "mild".to_owned(),
         "6736007" => "moderate".to_owned(),
         "24484000" => "severe".to_owned(),
-        _ => reader.name(value).to_lowercase(),
+        _ => first([reader.name(value), reader.text(found.at("text"))]).to_lowercase(),
     }
 }

@@ -77,8 +77,8 @@ impl Concern<'_> {
             stated => stated,
         };
         let concern = self.act.at("statusCode").known("code");
-        let has_ended = reader.has_ended(self.observation.at("effectiveTime")) == Some(true);
-        let is_closed = reader.has_ended(self.act.at("effectiveTime")) == Some(true);
+        let has_ended = is_over(self.observation.at("effectiveTime"), reader);
+        let is_closed = is_over(self.act.at("effectiveTime"), reader);
         let clinical = match (stated, concern) {
             ("inactive" | "resolved", _) => stated,
             ("active", _) if !has_ended => "active",
@@ -108,6 +108,12 @@ impl Concern<'_> {
             reader.note_comments(resource, self.act);
         }
     }
+}
+
+/// Some vendors write the moment of the entry as both the beginning and the end. That says nothing about an end.
+fn is_over(time: &Element, reader: &Reader<'_>) -> bool {
+    reader.has_ended(time) == Some(true)
+        && time.at("low").known("value") != time.at("high").known("value")
 }
 
 /// Whether a name says by itself that there is nothing.

@@ -21,7 +21,7 @@ pub(super) fn read(statement: &Element, reader: &Reader<'_>) -> Result<Entry, Un
     let own = material.at("code");
     let mut code = reader.concept(own);
     let row = reader.text(statement.at("text"));
-    let mut name = first([reader.name(own), reader.text(material.at("name"))]);
+    let mut name = reader.substance(material);
     // An entry without a code or a start can be a vendor's placeholder for an empty list.
     let has_start = reader.start(statement.at("effectiveTime")).is_some();
     if name.is_empty()
@@ -40,7 +40,12 @@ pub(super) fn read(statement: &Element, reader: &Reader<'_>) -> Result<Entry, Un
         let denial = json!({"resourceType": "MedicationStatement", "status": "unknown", "medicationCodeableConcept": code});
         return Ok(Entry::standing(denial, &code, ""));
     }
-    if is_nameless || is_general || (statement.is_null() && code["coding"].is_null()) {
+    let says_no_data = is_denial(&name)
+        && ["data", "inform"].iter().any(|word| name.to_lowercase().contains(word));
+    if is_nameless
+        || is_general
+        || ((statement.is_null() || says_no_data) && code["coding"].is_null())
+    {
         return Err("a medication names no drug");
     }
     code["text"] = name.as_str().into();
@@ -71,7 +76,13 @@ pub(super) fn read(statement: &Element, reader: &Reader<'_>) -> Result<Entry, Un
     }
     reader.note_wording(&mut medication, own, &name);
     if !name.contains(&row) && medication["dosage"][0]["text"] == "" {
-        add_note(&mut medication, &format!("In the document: {row}"));
+        // A text that does not name the drug is its instruction. One that does can be a whole row of the table.
+        let drug = name.split_whitespace().next().unwrap_or_default().to_lowercase();
+        if row.to_lowercase().contains(&drug) {
+            add_note(&mut medication, &format!("In the document: {row}"));
+        } else {
+            medication["dosage"][0]["text"] = row.into();
+        }
     }
     if medication["status"] == "unknown" {
         add_note(&mut medication, "The document does not say clearly whether it is still taken.");

@@ -3,9 +3,9 @@
 use serde_json::{Value, json};
 
 use super::concerns::{Concern, is_denial};
-use super::reader::{Entry, Reader, Unread};
+use super::reader::{Entry, Reader, Unread, codings};
 use super::xml::Element;
-use crate::fhir::{first, joined, snomed, term};
+use crate::fhir::{first, joined, pruned, snomed, term};
 
 /// "Problem", "disease" and "clinical finding".
 const ANY_PROBLEM: [&str; 3] = ["55607006", "64572001", "404684003"];
@@ -32,7 +32,14 @@ pub(super) fn read(concern: Concern<'_>, reader: &Reader<'_>) -> Result<Entry, U
     if name.is_empty() && !code.is_null() {
         name = reader.text(observation.at("text"));
     }
-    let is_general = ANY_PROBLEM.contains(&value.known("code"));
+    let mut is_general = ANY_PROBLEM.contains(&value.known("code"));
+    // A general code can stand in for one that only its translation or the author's words have.
+    if is_general && (!observation.is_negated() || codings(value).count() > 1) {
+        name = reader.other_name(value);
+        let own = code["coding"].as_array().into_iter().flatten().skip(1);
+        code = pruned(json!({"coding": Value::from_iter(own.cloned()), "text": name}));
+        is_general = code["coding"].is_null();
+    }
     let denies_all =
         observation.is_negated() && !observation.is_null() && (is_general || is_denial(&name));
     if denies_all {

@@ -52,6 +52,8 @@ pub(super) struct Entry {
 
 /// Why a statement is left to the text.
 pub(super) type Unread = &'static str;
+/// Such an entry stays, because the chart's checks can use its code.
+pub(super) const ONLY_A_CODE: Unread = "an entry has only a code, so its name is in the text";
 
 impl<'a> Reader<'a> {
     pub(super) fn new(root: &'a Element, clock: Clock<'a>) -> Self {
@@ -80,16 +82,38 @@ impl<'a> Reader<'a> {
 
     /// The name of a code. Its display name counts first, because vendors put other things into `originalText`, such as a dose.
     pub(super) fn name(&self, code: &Element) -> String {
-        let translated = code.all("translation").map(|other| other.known("displayName").to_owned());
-        let own = [code.known("displayName").to_owned(), self.text(code.at("originalText"))];
-        let beside_null = Some(code.get("displayName"))
-            .filter(|name| !NULL_NAMES.contains(&name.to_lowercase().as_str()));
-        first(own.into_iter().chain(translated).chain(beside_null.map(str::to_owned)))
+        let own = if code.is_null() { "" } else { display(code) };
+        // "Unknown" and "other" are the true names of some codes.
+        let is_vague = NULL_NAMES.contains(&code.get("displayName").to_lowercase().as_str());
+        let is_coded = codings(code).next().is_some_and(|own| std::ptr::eq(own, code));
+        let is_true = is_vague && is_coded && !code.get("displayName").eq_ignore_ascii_case("null");
+        let last = if is_true { code.get("displayName") } else { display(code) };
+        first([own, &self.other_name(code), last])
+    }
+
+    /// The name of an allergen or a drug. Without a code its own name counts first, because the code's text may only say so.
+    pub(super) fn substance(&self, entity: &Element) -> String {
+        let code = entity.at("code");
+        let mut names = [self.name(code), self.text(entity.at("name"))];
+        if codings(code).next().is_none() {
+            names.reverse();
+        }
+        first(names)
+    }
+
+    /// The name that a code has in its author's words or in a translation.
+    pub(super) fn other_name(&self, code: &Element) -> String {
+        let mut names = vec![self.text(code.at("originalText"))];
+        for other in code.all("translation") {
+            names.extend((!other.is_null()).then(|| display(other).to_owned()));
+        }
+        names.extend(code.all("translation").map(|other| self.text(other.at("originalText"))));
+        first(names)
     }
 
     /// A CodeableConcept. A null flavour never becomes a code.
     pub(super) fn concept(&self, code: &Element) -> Value {
-        let coding = |code: &Element| json!({"system": fhir::system(code.get("codeSystem")), "code": code.get("code"), "display": code.get("displayName")});
+        let coding = |code: &Element| json!({"system": fhir::system(code.get("codeSystem")), "code": code.get("code"), "display": display(code)});
         fhir::pruned(
             json!({"coding": Value::from_iter(codings(code).map(coding)), "text": self.name(code)}),
         )
@@ -182,10 +206,21 @@ impl Entry {
     }
 }
 
+/// A code's display name. Empty if it is a placeholder, such as "null", "????" or the digits of the code itself.
+fn display(code: &Element) -> &str {
+    let name = code.get("displayName");
+    let is_placeholder = NULL_NAMES.contains(&name.to_lowercase().as_str())
+        || !name.contains(|letter: char| letter.is_alphanumeric() || "+-".contains(letter))
+        || (name == code.get("code") && !name.contains(char::is_alphabetic) && name.len() > 4);
+    // In a local code system, "Na" is sodium.
+    if is_placeholder && !matches!(name, "Na" | "Ni") { "" } else { name }
+}
+
 /// A code and its translations, without those that are null.
 pub(super) fn codings(code: &Element) -> impl Iterator<Item = &Element> {
     let is_real = |code: &&Element| {
-        !code.known("code").is_empty() && code.get("codeSystem") != "2.16.840.1.113883.5.1008"
+        !["", "unk", "unknown", "null"].contains(&code.known("code").to_lowercase().as_str())
+            && code.get("codeSystem") != "2.16.840.1.113883.5.1008"
     };
     [code].into_iter().chain(code.all("translation")).filter(is_real)
 }

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::reader::{Entry, Reader, Unread, check_statement};
+use super::reader::{Entry, ONLY_A_CODE, Reader, Unread, check_statement};
 use super::xml::{ABSENT, Element};
 use crate::fhir::{self, add_note, first, joined};
 
@@ -64,6 +64,9 @@ fn walk(
         Ok(resource) => resource,
         Err(reason) => return unread.push(reason),
     };
+    if resource["code"]["text"] == "" {
+        unread.push(ONLY_A_CODE);
+    }
     // Vendors give one id to many results, so the test and the time count too.
     let id = statement.at("id");
     let item = (!id.known("root").is_empty() && context.time.is_some()).then(|| {
@@ -78,8 +81,7 @@ fn walk(
     });
     let is_panel = statement.name == "organizer" && statement.has("observation");
     entries.push(Entry { resource, item, parent: context.parent, is_panel });
-    let position = entries.len() - 1;
-    context.parent = Some(position);
+    context.parent = Some(entries.len() - 1);
     if statement.name == "organizer" {
         for inner in statement
             .all("component")
@@ -90,6 +92,17 @@ fn walk(
         }
         return;
     }
+    walk_related(statement, &context, reader, (entries, unread));
+}
+
+/// Adds what is related to the result that is `context`'s parent.
+fn walk_related(
+    statement: &Element,
+    context: &Context,
+    reader: &Reader<'_>,
+    (entries, unread): (&mut Vec<Entry>, &mut Vec<Unread>),
+) {
+    let Some(position) = context.parent else { return };
     for link in statement.all("entryRelationship") {
         for inner in link
             .children()
@@ -99,7 +112,7 @@ fn walk(
                 let unit = reader.name(inner.at("value"));
                 add_note(&mut entries[position].resource, &format!("Unit: {unit}"));
             } else if link.get("typeCode") == "COMP" && !link.is_negated() {
-                walk(inner, &context, reader, (entries, unread));
+                walk(inner, context, reader, (entries, unread));
             } else {
                 unread.push("a result has a related observation");
             }
@@ -158,6 +171,13 @@ fn observation(
         return Err("a result names no test");
     }
     code["text"] = first([&reader.name(statement.at("code")), &row]).into();
+    if value.is_none() && statement.is_null() {
+        return Err("a result has no content");
+    }
+    let is_own_name = value.as_ref().is_some_and(|(_, value)| *value == code["text"]);
+    if own.at("reference").exists() && !own.is_null() && (value.is_none() || is_own_name) {
+        return Err("a result refers to no text for its value");
+    }
     let flag = |flag: &Element| {
         let is_standard = matches!(flag.get("codeSystem"), FLAGS | "2.16.840.1.113883.12.78" | "");
         fhir::flag(flag.known("code"), &reader.name(flag), is_standard)
@@ -176,7 +196,12 @@ fn observation(
         "bodySite": reader.concept(statement.at("targetSiteCode")),
     });
     match value {
-        Some((field, value)) => result[field] = value,
+        Some((field, value)) => {
+            result[field] = value;
+            if contradicts(&row, own.known("value")) {
+                add_note(&mut result, &format!("In the document: {row}"));
+            }
+        }
         None => {
             result["dataAbsentReason"] = fhir::term("data-absent-reason", "unknown");
             add_note(
@@ -187,6 +212,16 @@ fn observation(
     }
     reader.note_comments(&mut result, statement);
     Ok(result)
+}
+
+/// Whether a result's text has numbers, and its value is not among them.
+fn contradicts(text: &str, value: &str) -> bool {
+    let digits = |word: &str| {
+        let number = word.trim_matches(['(', ')', ',', ';', '<', '>', '=']);
+        fhir::number(number).map(|_| number.replace('.', "").trim_matches('0').to_owned())
+    };
+    let numbers = Vec::from_iter(text.split_whitespace().filter_map(digits));
+    digits(value).is_some_and(|value| !numbers.is_empty() && !numbers.contains(&value))
 }
 
 /// The field of an Observation that holds a value, and its content. None if there is no value.

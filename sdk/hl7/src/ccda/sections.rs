@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
 
-use super::reader::{Entry, Reader, Unread};
+use super::reader::{Entry, ONLY_A_CODE, Reader, Unread};
 use super::xml::Element;
 use super::{allergies, concerns, medications, narrative, problems, results};
 use crate::Gap;
-use crate::fhir::first;
+use crate::fhir::{self, first};
 
 /// The kind of a section that is about somebody else, and of all sections in it.
 const OTHER_PERSON: &str = "other person";
@@ -162,7 +162,15 @@ fn entries(kind: &str, statements: &[&Element], reader: &Reader<'_>) -> (Vec<Ent
         }
         for entry in found {
             match entry {
-                Ok(entry) => entries.push(entry),
+                Ok(entry) => {
+                    let is_named = ["code", "medicationCodeableConcept"]
+                        .iter()
+                        .any(|field| !fhir::text(&entry.resource[field]["text"]).is_empty());
+                    if !is_named {
+                        unread.push(ONLY_A_CODE);
+                    }
+                    entries.push(entry);
+                }
                 Err(reason) => unread.push(reason),
             }
         }

@@ -1,5 +1,7 @@
 //! XML as a tree. DTDs and entities other than XML's own are refused, so nothing is expanded or fetched.
 
+use std::collections::BTreeSet;
+
 use encoding_rs::Encoding;
 use quick_xml::escape::resolve_xml_entity;
 use quick_xml::events::{BytesStart, Event};
@@ -7,6 +9,7 @@ use quick_xml::{Reader, XmlVersion};
 
 use crate::Fault;
 
+const NAMESPACE: &str = "urn:hl7-org:v3";
 /// The deepest nesting of elements.
 const DEPTH_MAX: usize = 100;
 /// Most elements in one document.
@@ -16,7 +19,7 @@ const ELEMENTS_MAX: usize = 500_000;
 pub(super) static ABSENT: Element =
     Element { name: String::new(), attributes: Vec::new(), nodes: Vec::new() };
 
-/// Names of attributes have no prefix. Those of elements keep any prefix but the root's, such as `sdtc:`.
+/// Names of attributes have no prefix. Those of elements keep any prefix but CDA's own, such as `sdtc:`.
 pub(super) struct Element {
     pub(super) name: String,
     attributes: Vec<(String, String)>,
@@ -56,7 +59,7 @@ pub(super) fn declared_encoding(head: &str) -> Option<&'static Encoding> {
 pub(super) fn parse(text: &str) -> Result<Element, Fault> {
     let mut reader = Reader::from_str(text);
     let mut open = Vec::<Element>::new();
-    let mut prefix = String::new();
+    let mut prefixes = BTreeSet::new();
     let mut elements = 0;
     loop {
         let position = usize::try_from(reader.buffer_position()).unwrap_or(usize::MAX);
@@ -67,12 +70,8 @@ pub(super) fn parse(text: &str) -> Result<Element, Fault> {
         let event = reader.read_event().map_err(|_| fault("is not well-formed XML"))?;
         if let Event::Start(start) | Event::Empty(start) = &event {
             if open.is_empty() {
-                prefix = start
-                    .name()
-                    .0
-                    .strip_suffix(local(start.name().0))
-                    .unwrap_or_default()
-                    .to_owned();
+                prefixes
+                    .extend(start.name().0.rsplit_once(':').map(|(prefix, _)| prefix.to_owned()));
             }
             elements += 1;
             if elements > ELEMENTS_MAX || open.len() >= DEPTH_MAX {
@@ -81,7 +80,8 @@ pub(super) fn parse(text: &str) -> Result<Element, Fault> {
                 )));
             }
             open.push(
-                Element::new(start, &prefix).ok_or_else(|| fault("has a malformed attribute"))?,
+                Element::new(start, &mut prefixes)
+                    .ok_or_else(|| fault("has a malformed attribute"))?,
             );
         }
         let node = match event {
@@ -133,16 +133,23 @@ fn local(name: &str) -> &str {
 }
 
 impl Element {
-    fn new(start: &BytesStart<'_>, prefix: &str) -> Option<Self> {
+    /// `prefixes` has those that stand for CDA's own namespace, and gets those that this element declares.
+    fn new(start: &BytesStart<'_>, prefixes: &mut BTreeSet<String>) -> Option<Self> {
         let mut attributes = Vec::new();
         for attribute in start.attributes() {
             let attribute = attribute.ok()?;
             let value = attribute.normalized_value(XmlVersion::Explicit1_0).ok()?;
+            if let Some(prefix) =
+                attribute.key.0.strip_prefix("xmlns:").filter(|_| value == NAMESPACE)
+            {
+                prefixes.insert(prefix.to_owned());
+            }
             attributes.push((local(attribute.key.0).to_owned(), value.trim().to_owned()));
         }
         let name = start.name().0;
+        let own = name.rsplit_once(':').filter(|(prefix, _)| prefixes.contains(*prefix));
         Some(Self {
-            name: name.strip_prefix(prefix).unwrap_or(name).to_owned(),
+            name: own.map_or(name, |(_, name)| name).to_owned(),
             attributes,
             nodes: Vec::new(),
         })

@@ -6,11 +6,14 @@ use serde_json::{Value, json};
 
 use super::event::Event;
 use super::segment::Segment;
-use super::values::concept;
+use super::values::{self, concept};
 use crate::Gap;
 use crate::fhir::{self, add_note, first, joined, pruned, term};
 
 const KIND: &str = "AllergyIntolerance";
+/// How the names begin that senders write where they could not learn the allergies.
+const NOT_KNOWN: [&str; 6] =
+    ["unable to", "not asked", "not assessed", "not on file", "not recorded", "no information"];
 
 #[derive(Default)]
 pub(super) struct Allergies {
@@ -24,6 +27,8 @@ struct Allergy {
     resource: Value,
     /// The lists that have it: each is that of one sender for one registration.
     lists: BTreeSet<String>,
+    /// The IAM-7 of each of the senders' entries for it that has not ended.
+    entries: BTreeSet<String>,
 }
 
 impl Allergies {
@@ -45,10 +50,10 @@ impl Allergies {
         for al1 in event.all("AL1").filter(|al1| !al1.field(3).is_deletion()) {
             let key = allergen(al1);
             if key.is_empty() {
-                // An empty segment is a placeholder, and ends nothing.
+                // A placeholder ends nothing.
                 is_whole = false;
-                if !al1.field(5).is_empty() {
-                    gaps.insert(Gap::new(KIND, "an AL1 segment has a reaction, but no allergen"));
+                if !al1.field(3).is_empty() || !al1.field(5).is_empty() {
+                    gaps.insert(Gap::new(KIND, "an AL1 segment names no allergen"));
                 }
                 continue;
             }
@@ -59,6 +64,9 @@ impl Allergies {
             let earlier =
                 if is_repeated { allergy.resource["reaction"].take() } else { Value::Null };
             describe(&mut allergy.resource, al1);
+            if let Some(identified) = event.clock.date_time(&al1.get(6)) {
+                allergy.resource["onsetDateTime"] = identified.into();
+            }
             for reaction in earlier.as_array().into_iter().flatten() {
                 if allergy.resource.pointer("/reaction/0") != Some(reaction) {
                     fhir::push(&mut allergy.resource["reaction"], reaction.clone());
@@ -89,18 +97,31 @@ impl Allergies {
         }
         let action = iam.get(6);
         let replaced = earlier.filter(|earlier| *earlier != key && action == "U");
-        if let Some(replaced) = replaced.and_then(|earlier| self.known.get_mut(&earlier)) {
+        if let Some(replaced) = replaced.and_then(|earlier| self.known.get_mut(&earlier))
+            && identifier.as_ref().is_some_and(|id| replaced.entries.remove(id))
+            && replaced.entries.is_empty()
+        {
             set_status(
                 &mut replaced.resource,
                 ("inactive", ""),
                 "The sender has changed its allergen.",
             );
         }
-        self.by_identifier.extend(identifier.map(|id| (id, key.clone())));
+        self.by_identifier.extend(identifier.clone().map(|id| (id, key.clone())));
         let allergy = self.entry(&key, event);
+        let code = iam.get(17);
+        if action != "D" && !matches!(code.as_str(), "E" | "I") {
+            allergy.entries.extend(identifier);
+        } else if identifier.is_some_and(|id| allergy.entries.remove(&id))
+            && !allergy.entries.is_empty()
+        {
+            // The sender has removed a duplicate.
+            return;
+        } else {
+            allergy.entries.clear();
+        }
         allergy.lists.clear();
         describe(&mut allergy.resource, iam);
-        let code = iam.get(17);
         if action == "X" && code.is_empty() && !allergy.resource["clinicalStatus"].is_null() {
             return;
         }
@@ -126,12 +147,20 @@ impl Allergies {
                 "resourceType": KIND, "id": fhir::id(&[KIND, &event.registration, key]), "recordedDate": event.recorded(),
             }),
             lists: BTreeSet::new(),
+            entries: BTreeSet::new(),
         })
     }
 }
 
-/// Senders put one code, such as "other", on many allergens, so the name counts too.
+/// Senders put one code, such as "other", on many allergens, so the name counts too. Empty for a placeholder.
 fn allergen(segment: &Segment) -> String {
+    let name = values::name(segment.field(3)).to_lowercase();
+    // "Unknown antibiotic" is an allergen.
+    let is_placeholder = ["unk", "unknown"].contains(&name.as_str())
+        || NOT_KNOWN.iter().any(|start| name.starts_with(start));
+    if is_placeholder {
+        return String::new();
+    }
     joined([segment.get(3), segment.field(3).get(2)], " ").to_lowercase()
 }
 

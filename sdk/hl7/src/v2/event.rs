@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use super::message::Message;
 use super::segment::Segment;
 use super::subject::Subject;
-use crate::Settings;
 use crate::fhir::{self, first};
 use crate::time::{self, Clock};
+use crate::{Identifier, Settings};
 
 pub(super) struct Event<'a> {
     /// The position of its message among those received.
@@ -79,6 +79,14 @@ impl<'a> Event<'a> {
             time,
             clock,
         }
+    }
+
+    /// Puts another record number in the place of its own.
+    pub(super) fn file_under(&mut self, number: &Identifier) {
+        let earlier = std::mem::replace(&mut self.subject.number, number.clone());
+        self.subject.identifiers.retain(|identifier| ![&earlier, number].contains(&identifier));
+        self.subject.identifiers.insert(0, number.clone());
+        self.registration = number.patient_id();
     }
 
     pub(super) fn segment(&self, name: &str) -> Option<&'a Segment> {

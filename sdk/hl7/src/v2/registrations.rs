@@ -13,8 +13,8 @@ use crate::{Gap, Identifier, time};
 
 /// The number in MRG-1 retires, and that in PID-3 survives.
 const MERGES: [&str; 7] = ["A18", "A30", "A34", "A36", "A39", "A40", "A47"];
-/// These delete a person, move data to another one, or link two. They are reported, and not applied.
-const UNAPPLIED: [&str; 7] = ["A24", "A29", "A37", "A43", "A44", "A45", "A46"];
+/// These delete a person, move data to another one, link two, or merge visits. They are reported, and not applied.
+const UNAPPLIED: [&str; 8] = ["A24", "A29", "A37", "A42", "A43", "A44", "A45", "A46"];
 /// Most merges in a row.
 const MERGES_MAX: usize = 100;
 
@@ -47,7 +47,7 @@ pub(super) fn families(events: Vec<Event<'_>>) -> Vec<Family<'_>> {
     let mut merges = Merges::default();
     for event in &events {
         let is_adt = event.kind == "ADT";
-        let is_merge = is_adt && MERGES.contains(&event.trigger.as_str());
+        let is_merge = is_merge(event);
         let is_unapplied = is_adt && UNAPPLIED.contains(&event.trigger.as_str());
         let prior = event.subject.prior.iter().filter(|_| is_merge || is_unapplied);
         for number in prior.chain([&event.subject.number]) {
@@ -166,11 +166,20 @@ impl Registration {
 
     /// An unidentified patient gets a new name and date of birth within one visit, and stays the same person.
     fn is_stranger(&self, event: &Event<'_>) -> bool {
-        let mut described = json!({});
-        describe(&mut described, event);
-        are_strangers(&self.patient, &described)
+        are_strangers(&self.patient, &described(event))
             && visit_number(event).is_none_or(|visit| !self.visits.contains(&visit))
     }
+}
+
+pub(super) fn is_merge(event: &Event<'_>) -> bool {
+    event.kind == "ADT" && MERGES.contains(&event.trigger.as_str())
+}
+
+/// The person as this event alone describes them.
+pub(super) fn described(event: &Event<'_>) -> Value {
+    let mut patient = json!({});
+    describe(&mut patient, event);
+    patient
 }
 
 fn describe(patient: &mut Value, event: &Event<'_>) {

@@ -20,7 +20,7 @@ pub struct Subject {
     pub number: Identifier,
     /// All identifiers in PID-3 and PID-2, that number included.
     pub identifiers: Vec<Identifier>,
-    /// The record number in each MRG segment.
+    /// The record numbers in its MRG segments.
     pub prior: Vec<Identifier>,
     /// The other identifiers that are typed as record numbers.
     pub(super) other_numbers: Vec<Identifier>,
@@ -55,12 +55,18 @@ impl Message {
         for merge in
             self.segments[segments.clone()].iter().filter(|segment| segment.name() == "MRG")
         {
-            // Without an authority, the retired number is of the same kind as the surviving one.
+            // Without an authority or a type, the retired number is of the same kind as the surviving one.
             let retired =
                 [identifiers(merge, 1, &number.system), identifiers(merge, 4, &number.system)]
                     .concat();
-            let alike = retired.iter().map(|(id, _)| id).find(|id| id.system == number.system);
-            prior.extend(alike.or_else(|| record_number(&retired)).cloned());
+            let alike = Vec::from_iter(retired.iter().filter_map(|(id, kind)| {
+                let is_untyped =
+                    kind.is_empty() && number.system.starts_with(&format!("{}:", id.system));
+                (id.system == number.system || is_untyped)
+                    .then(|| Identifier { system: number.system.clone(), value: id.value.clone() })
+            }));
+            prior.extend(record_number(&retired).filter(|_| alike.is_empty()).cloned());
+            prior.extend(alike);
         }
         let mut subject =
             Subject { number, identifiers: Vec::new(), prior, other_numbers: Vec::new(), segments };

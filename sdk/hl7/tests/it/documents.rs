@@ -20,13 +20,13 @@ pub(crate) fn drug(name: &str, status: &str, more: &str) -> String {
     )
 }
 
-fn concern(status: &str, attributes: &str, inner: &str) -> String {
+pub(crate) fn concern(status: &str, attributes: &str, inner: &str) -> String {
     format!(
         r#"<entry><act><statusCode code="{status}"/><entryRelationship typeCode="SUBJ"><observation {attributes}>{inner}</observation></entryRelationship></act></entry>"#
     )
 }
 
-fn one(section: &str, entries: &str) -> Chart {
+pub(crate) fn one(section: &str, entries: &str) -> Chart {
     chart(&[document("20260301", "", section, entries)])
 }
 
@@ -34,7 +34,7 @@ fn drugs(chart: &Chart) -> Vec<String> {
     lines(chart, "MedicationStatement", &["/medicationCodeableConcept/text", "/status"])
 }
 
-const STATUSES: [&str; 3] =
+pub(crate) const STATUSES: [&str; 3] =
     ["/code/text", "/clinicalStatus/coding/0/code", "/verificationStatus/coding/0/code"];
 const NEGATED: &str = r#"negationInd="true""#;
 

@@ -3,6 +3,7 @@
 mod documents;
 mod feeds;
 mod files;
+mod vendors;
 
 use carecord_hl7::ccda::Replacements;
 use carecord_hl7::{Chart, Original, Settings};

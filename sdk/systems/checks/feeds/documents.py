@@ -146,7 +146,9 @@ def is_about(fact: Fact, entry: Entry) -> bool:
     if fact.denies_all:
         return bool(entry["name"].startswith("No known"))
     codes = {code["code"] for code in entry.get("codes", [])}
-    return codes == fact.codes if fact.codes else not codes and squeezed(entry["name"]) in fact.names
+    # A code that only says "problem" gives way to its translation.
+    expected = fact.codes - GENERAL_CODES or fact.codes
+    return codes == expected if expected else not codes and squeezed(entry["name"]) in fact.names
 
 
 def judge_document(path: str, verdict: Verdict) -> None:
