@@ -166,14 +166,14 @@ impl Apply {
 fn check_sync_options(file: &file::Consortium) -> Outcome<()> {
     for ehr in file.members.iter().flat_map(|it| &it.ehr) {
         let fixed = ["carecord", "sync", "--name=x", "--dir=x"].map(str::to_owned);
-        Arguments::try_parse_from(fixed.into_iter().chain(ehr.get_ref().arguments())).map_err(
-            |error| {
-                file.refuse(
-                    &file.key(ehr, "options"),
-                    format!("`options`: {}", misread(&error).cause()),
-                )
-            },
-        )?;
+        let line = fixed.into_iter().chain(ehr.get_ref().arguments());
+        let checked = match Arguments::try_parse_from(line).map(|arguments| arguments.command) {
+            Ok(super::Command::Sync(service)) => service.sync.check(),
+            parsed => parsed.map(drop).map_err(|error| misread(&error)),
+        };
+        checked.map_err(|failure| {
+            file.refuse(&file.key(ehr, "options"), format!("`options`: {}", failure.cause()))
+        })?;
     }
     Ok(())
 }

@@ -24,7 +24,7 @@ use crate::state::UserEntry;
 #[derive(Debug, Args)]
 pub(super) struct SyncService {
     #[command(flatten)]
-    sync: carecord_systems::Sync,
+    pub(super) sync: carecord_systems::Sync,
     /// Address for /healthz and /metrics, over plain HTTP. Default: a local port, which later runs reuse.
     #[arg(long, value_name = "IP:PORT", conflicts_with = "once")]
     operations: Option<SocketAddr>,

@@ -46,6 +46,7 @@ fn a_mistyped_or_contradictory_file_is_refused_with_its_line() {
         ("years = 10", "years = 1000", "years =", "100 years"),
         ("12h", "daily", "every =", "duration"),
         ("options = []", r#"options = ["--evry", "5"]"#, "options =", "--evry"),
+        ("/srv/ehr-export", "mllp://0.0.0.0:2575", "options =", "--time-zone"),
         ("/srv/ehr-export", "https://a:b@ehr.example", "source =", "password"),
         ("/srv/ehr-export", "/no/such/export", "source =", "no such directory"),
         ("/srv/carecord-backups", "/etc/passwd/backups", "/etc/passwd", "no directory"),

@@ -90,6 +90,11 @@ impl Sync {
         self.caller.placed(self.follow(output, observer).await)
     }
 
+    /// Refuses options that do not fit the source, as running it would. It opens nothing.
+    pub fn check(&self) -> Outcome<()> {
+        self.listening.check(&self.ehr.source, &self.ehr.sender.settings(), self.once).map(drop)
+    }
+
     async fn follow(&self, output: Output, observer: &impl SyncObserver) -> Outcome<()> {
         if self.registration {
             return output.document(&self.ehr.registration()?);

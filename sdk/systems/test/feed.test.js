@@ -95,18 +95,27 @@ test("a message without its patient is a gap in every chart, until the operator 
   const listener = net.start(...source(name), ...tls, "--every", "1");
   t.after(listener.kill);
   const { address } = await listener.next();
-  for (const [id, gaps] of [
-    [person.id, 0],
-    ["", 1],
-  ]) {
-    assert.equal(await send(address, potassium(`${id}`, 7, "4.1|mmol/L||N|||F")), "MSA|AA|7");
-    while (!(await listener.next()).round.records);
-    assert.equal((await shown()).missing.length, gaps);
-  }
+  assert.equal(await send(address, potassium(person.id, 7, "4.1|mmol/L||N|||F")), "MSA|AA|7");
+  while (!(await listener.next()).round.records);
+  assert.deepEqual((await shown()).missing, []);
+  assert.equal(await send(address, potassium("", 8, "4.1|mmol/L||N|||F")), "MSA|AA|8");
+  while (!JSON.stringify((await listener.next()).round.missing).includes("name no patient"));
+  assert.equal((await shown()).missing.length, 1);
   await listener.kill();
   rmSync(`${net.dir}/sync/${name}/messages/unassigned`, { recursive: true });
   await net.run(...source(name), "--once");
   assert.deepEqual((await shown()).missing, []);
+});
+
+test("the list of a running feed can name somebody who was registered after its start", async (t) => {
+  const list = net.file("later.csv", "");
+  const listener = net.start(...source("Later"), ...tls, "--every", "1", "--patients", list);
+  t.after(listener.kill);
+  await send((await listener.next()).address, potassium("4711", 7, "4.1|mmol/L||N|||F"));
+  const { name, shown } = await scene(t);
+  net.file(list, `${name},urn:carecord:id|4711\n`);
+  while (!(await listener.next()).round.records);
+  assert.match(JSON.stringify((await shown()).results), /"value":"4.1 mmol\/L"/);
 });
 
 test("a feed that has been silent is unhealthy, and its charts are not current", async (t) => {

@@ -4,6 +4,7 @@
 mod birth_dates;
 mod list;
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
@@ -46,7 +47,13 @@ impl Links {
             Failure::new(Code::Argument, "this file is not text: save it as CSV in UTF-8")
                 .at(file.display())
         })?;
-        let parsed = list::parse(&text, |name| Wallet::id_of(session, name).ok());
+        // Somebody may have been registered since a long-running command opened its session.
+        let current = LazyCell::new(|| Session::open(session.dir().root()).ok());
+        let parsed = list::parse(&text, |name| {
+            Wallet::id_of(session, name)
+                .ok()
+                .or_else(|| Wallet::id_of(current.as_ref()?, name).ok())
+        });
         let links = parsed.map_err(|(line, why)| {
             let failure =
                 Failure::new(Code::Argument, why).at(format!("{}:{line}", file.display()));

@@ -115,7 +115,13 @@ impl Update<'_> {
         let is_unread = |kind: &str| draft.gaps.iter().chain(common).any(|it| it.touches(kind));
         Box::pin(self.writer.verify(self.person, page, is_unread)).await?;
         let open = self.writer.open_parts(self.person, page).await?;
-        let kept_out = Box::pin(self.write(&mut draft, (people, &copy, &open), page)).await?;
+        let kept_out = match Box::pin(self.write(&mut draft, (people, &copy, &open), page)).await {
+            Ok(kept_out) => kept_out,
+            Err(failure) => {
+                self.tell_if_partial(&open, page).await;
+                return Err(failure);
+            }
+        };
         let Draft { mut gaps, mut report, .. } = draft;
         let is_unread = |kind: &str| gaps.iter().chain(common).any(|it| it.touches(kind));
         let (emptied, stuck) =
@@ -175,6 +181,16 @@ impl Update<'_> {
     pub(super) async fn tell_only(&self, gap: &Gap, page: &mut Page) -> Outcome<Report> {
         let open = self.writer.open_parts(self.person, page).await?;
         self.tell([gap].into_iter(), &open, page).await
+    }
+
+    /// A first copy that has broken off would pass for the whole chart. `open` has the parts from before it began.
+    async fn tell_if_partial(&self, open: &BTreeSet<String>, page: &mut Page) {
+        let is_first = open.iter().all(|part| part == notice::PART);
+        if is_first && page.parts.values().any(|part| part.version.is_some()) {
+            let gap = Gap::new(Extent::Anything, Cause::Outdated, "the first copy", "broke off");
+            // The failure that broke it off is reported, and a later round completes the chart.
+            Box::pin(self.tell_only(&gap, page)).await.ok();
+        }
     }
 
     /// `known` is what the source had before and has now; none if the chart is withdrawn.
