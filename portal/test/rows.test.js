@@ -6,6 +6,9 @@ import { MEASURES, observationOf } from "../web/app/entries/measures.js";
 import { rounded } from "../web/app/health/rounding.js";
 import { pageText } from "./rendered.js";
 
+// The pages need the browser that `rendered.js` sets up.
+const { listedNames } = await import("../web/app/health/names.js");
+
 const SNOMED = "http://snomed.info/sct";
 const daysAgo = (days) => new Date(Date.now() - days * 86_400_000).toISOString();
 const coded = (system, code, display) => ({ coding: [{ system, code, display }] });
@@ -134,6 +137,19 @@ test("a code without a name is only in the details", async () => {
   assert.match(await pageText("allergies", [allergy], { isUnfolded: true }), /91936005.*49727002/);
   const second = { ...allergy, reaction: [{ manifestation: [coded(SNOMED, "39579001"), { text: "Rash" }] }] };
   assert.match(await pageText("allergies", [second]), /Reaction: Rash, a symptom without a name/);
+});
+
+test("entries with different codes stay apart, whatever their text", async () => {
+  const condition = (code, display) => ({
+    resourceType: "Condition",
+    code: { ...coded("http://hl7.org/fhir/sid/icd-10", code, display), text: "Unknown condition" },
+  });
+  const page = await pageText("conditions", [condition("D09", "Carcinoma in situ"), condition("O24", "Diabetes")]);
+  assert.match(page, /Carcinoma in situ/);
+  assert.match(page, /Diabetes/);
+  assert.doesNotMatch(page, /Unknown condition|Recorded 2 times/);
+  const nameless = (code) => ({ type: "AllergyIntolerance", name: `code ${code}`, hasOnlyCode: true });
+  assert.equal(listedNames(["1", "2", "2"].map(nameless)), "Allergy without a name (2)");
 });
 
 test("a row keeps the side of a body site, and drops what a terminology adds", async () => {

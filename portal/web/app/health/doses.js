@@ -53,7 +53,7 @@ export function shortDoses(resource, name, words) {
 
 /** @param {Fhir} dosage @param {string} name @param {Words} words @param {boolean} isStep @returns {Dose} */
 function doseOf(dosage, name, words, isStep) {
-  const written = [dosage.text, dosage.patientInstruction].map((text) => words.value(text));
+  const written = [dosage.text, dosage.patientInstruction].map((text) => withoutSemanticTags(words.value(text)));
   const { instruction, advice } = instructionsOf(written[0], written[1], codedAmounts(dosage));
   const said = `${instruction}; ${advice}`;
   const main = [...amountParts(dosage, name, said, words), frequencyPart(dosage, said, words)];

@@ -86,7 +86,7 @@ export const entryBody = (view, entry, last, reports) =>
 /** @param {View} view @param {Entry} entry */
 const essentials = (view, entry) => [
   h("span", { class: "entry-name" }, h("strong", { dir: "auto" }, shownName(entry)), tagsOf(view, entry)),
-  entry.hasOnlyCode && codeLine(entry),
+  entry.hasOnlyCode && codeLine(view, entry),
   ...doseLines(entry),
   reactionLine(entry),
   ...readings(entry, { isExact: true }),
@@ -128,9 +128,11 @@ export function particulars(entry, shown = []) {
   ];
 }
 
-/** Paper has no fold in which to look the code up. @param {Entry} entry */
-const codeLine = ({ name }) =>
-  h("small", {}, t("The hospital sent only a code."), h("span", { class: "on-paper" }, ` ${name}`));
+/** A clinician can read a code, and paper has no fold in which to look it up. @param {View} view @param {Entry} entry */
+function codeLine({ health }, { name }) {
+  const code = h("span", health?.me.role === "practitioner" ? {} : { class: "on-paper" }, ` ${name}`);
+  return h("small", {}, t("The hospital sent only a code."), code);
+}
 
 /** @param {Entry} entry */
 function doseLines(entry) {

@@ -5,7 +5,7 @@ import { faint, onDemand, rows } from "../parts.js";
 import { t } from "../texts.js";
 import { detailsOf } from "./details.js";
 import { entryRow, reportLines } from "./entry.js";
-import { isUnnamed, shownName } from "./names.js";
+import { isUnnamed, listedNames, nameKey, shownName } from "./names.js";
 import { hasPassed, lacksStatus } from "./tags.js";
 import { mayApply } from "./topics.js";
 
@@ -30,7 +30,7 @@ function repeatKey(view, entry) {
   );
   return JSON.stringify([
     entry.type.replace(/Request|Statement/, ""),
-    (entry.hasOnlyCode ? entry.name : shownName(entry)).toLowerCase(),
+    nameKey(entry),
     lacksStatus(entry) || entry.statusCode === "active" ? "" : entry.status,
     entry.isConfirmed ? undefined : entry.certainty,
     [entry.shortDose, entry.differingDoses, entry.shortReactions ?? entry.reactions, distinguishing],
@@ -59,7 +59,7 @@ function isReportOf(view, statement, order) {
     !hasWarning &&
     isEquallySure &&
     [statement, order].every((entry) => entry.statusCode === "active" && mayApply(entry)) &&
-    shownName(statement).toLowerCase() === shownName(order).toLowerCase() &&
+    nameKey(statement) === nameKey(order) &&
     originKey(view, statement) === originKey(view, order)
   );
 }
@@ -119,7 +119,7 @@ export const wholeList = (view, entries, none = "", linesMax = Number.POSITIVE_I
     const ordered = groups.toSorted((one, other) => Number(!!noteOf(one)) - Number(!!noteOf(other)));
     const rest = overflowOf(ordered, linesMax);
     const shown = ordered.filter((group) => !rest.includes(group));
-    const names = [...new Set(rest.map(([first]) => shownName(first)))].join("; ");
+    const names = listedNames(rest.map(([first]) => first));
     const title = h("span", {}, h("strong", {}, t("{count} more", { count: rest.length })), `: ${names}`);
     return h(
       "div",

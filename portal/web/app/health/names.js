@@ -19,10 +19,24 @@ const NAMELESS = [
 /** The chart's name for an entry that has none, in English and German. @param {Pick<Entry, "name">} entry */
 export const isUnnamed = ({ name }) => /^Unnamed | ohne (Namen|Bezeichnung)/.test(name);
 
-/** @param {Pick<Entry, "type" | "name" | "hasOnlyCode"> & { strength?: string }} entry */
-export function shownName({ type, name, hasOnlyCode, strength }) {
+/** What a source writes as an entry's text when only its code says what it is. */
+const VAGUE = /^(unknown|unspecified|other)( (condition|problem|diagnosis|allergy|medication|medicine|drug))?$/i;
+
+/** Equal for entries that are called the same. Those without a name differ by their codes. @param {Entry} entry */
+export const nameKey = (entry) => (entry.hasOnlyCode ? entry.name : shownName(entry)).toLowerCase();
+
+/** Each name once, in one line. Different entries without a name are counted. @param {Entry[]} entries */
+export function listedNames(entries) {
+  const distinct = [...Map.groupBy(entries, nameKey).values()].map(([first]) => first);
+  const names = [...Map.groupBy(distinct, shownName)];
+  return names.map(([name, same]) => (same.length > 1 ? `${name} (${same.length})` : name)).join("; ");
+}
+
+/** @param {Pick<Entry, "type" | "name" | "hasOnlyCode" | "codes"> & { strength?: string }} entry */
+export function shownName({ type, name, hasOnlyCode, codes, strength }) {
   if (hasOnlyCode) return NAMELESS.find(([types]) => types.test(type))?.[1] ?? t("Entry without a name");
-  const plain = withoutSemanticTags(name);
+  const display = VAGUE.test(name) && codes?.find((code) => code.display)?.display;
+  const plain = withoutSemanticTags(display || name);
   if (type.startsWith("Medication")) return strength ? `${productName(plain)} ${strength}` : productName(plain);
   return type === "AllergyIntolerance" ? withoutRepeatedParts(plain) : plain;
 }

@@ -4,7 +4,7 @@ import { h } from "../dom.js";
 import { faint, link, onDemand, panel, rows } from "../parts.js";
 import { t } from "../texts.js";
 import { listNote, wholeList } from "./lists.js";
-import { shownName } from "./names.js";
+import { listedNames } from "./names.js";
 import { alerts, gapsIn, missing, sources, unstructured } from "./notices.js";
 import { areAllPreliminary, preliminaryNotice } from "./preliminary.js";
 import { isCritical, leadingResults } from "./results.js";
@@ -119,8 +119,7 @@ export function summary(full, base) {
 }
 
 /** @param {string} label @param {Entry[]} entries */
-const mention = (label, entries) =>
-  entries.length > 0 && h("small", {}, `${label}: ${[...new Set(entries.map(shownName))].join("; ")}`);
+const mention = (label, entries) => entries.length > 0 && h("small", {}, `${label}: ${listedNames(entries)}`);
 
 /** Critical results are listed however many there are. @param {ChartView} view @param {number} most */
 function recentResults(view, most) {

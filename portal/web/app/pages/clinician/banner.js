@@ -83,10 +83,12 @@ function allergyTags(health) {
   const open = currentOf(health.chart.allergies);
   // Here there is no fold, and a clinician can look a code up.
   const names = [...new Set(open.filter((it) => !it.isDenial).map((it) => (it.hasOnlyCode ? it.name : shownName(it))))];
+  const hasEarlier = health.chart.allergies.some((entry) => entry.phase === "past" && !entry.isDenial);
+  const none = hasEarlier ? t("None current") : t("None recorded");
   return [
     names.slice(0, ALLERGIES_SHOWN).map((it) => tag(it, "danger")),
     names.length > ALLERGIES_SHOWN && tag(t("{count} more", { count: names.length - ALLERGIES_SHOWN }), "danger"),
-    !names.length && tag(open.find((it) => !it.isPlaceholder)?.name ?? t("None recorded"), "plain"),
+    !names.length && tag(open.find((it) => !it.isPlaceholder)?.name ?? none, "plain"),
     gapsIn(health, TOPICS.allergies.types).length > 0 && tag(t("May be incomplete"), "warn"),
   ];
 }

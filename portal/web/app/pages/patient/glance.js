@@ -3,7 +3,7 @@
 import { h } from "../../dom.js";
 import { ownSchedule } from "../../feed/visits.js";
 import { appointmentsOf, bookingTag, movedFrom, startOf, whenBooked } from "../../health/appointments.js";
-import { shownName } from "../../health/names.js";
+import { nameKey, shownName } from "../../health/names.js";
 import { gapsIn } from "../../health/notices.js";
 import { ageTag, flagOf } from "../../health/tags.js";
 import { medicationsOf, TOPICS } from "../../health/topics.js";
@@ -74,7 +74,7 @@ function latestResults({ chart }) {
     .flatMap((series) => series.latest)
     .filter((entry) => entry.value && !entry.isAnswer && dateOf(entry))
     .sort((a, b) => dayOf(b).localeCompare(dayOf(a)) || Number(b.isAbnormal) - Number(a.isAbnormal));
-  const tests = [...Map.groupBy(results, (entry) => shownName(entry).toLowerCase()).values()];
+  const tests = [...Map.groupBy(results, nameKey).values()];
   return (
     results.length > 0 &&
     panel(
@@ -100,7 +100,7 @@ function medicines({ chart }) {
   );
   const isDoubted = (/** @type {Entry} */ entry) => Number(Boolean(ageTag(entry)));
   current.sort((one, other) => isDoubted(one) - isDoubted(other));
-  const names = [...Map.groupBy(current, shownName)];
+  const names = [...Map.groupBy(current, nameKey).values()];
   const rest = names.length - MEDICINES_SHOWN;
   return (
     names.length > 0 &&
@@ -110,7 +110,7 @@ function medicines({ chart }) {
         title: t("Active medications"),
         more: link("#/health/medications", t("All medications")),
       },
-      rows(names.slice(0, MEDICINES_SHOWN), ([name, [entry]]) => row(h("bdi", {}, name), [], ageTag(entry)), ""),
+      rows(names.slice(0, MEDICINES_SHOWN), ([entry]) => row(h("bdi", {}, shownName(entry)), [], ageTag(entry)), ""),
       rest > 0 && faint(t("and {count} more", { count: rest })),
     )
   );
