@@ -152,6 +152,18 @@ test("entries with different codes stay apart, whatever their text", async () =>
   assert.equal(listedNames(["1", "2", "2"].map(nameless)), "Allergy without a name (2)");
 });
 
+test("a home medicine that the patient reported is neither a proposal nor a prescription", async () => {
+  const reported = { intent: "proposal", reportedBoolean: true };
+  const requester = (type) => ({ requester: { type, display: "Jo Example" } });
+  const text = (type) =>
+    pageText("medications", [order({ text: "20 mg daily" }, { ...reported, ...requester(type) })], {
+      isUnfolded: true,
+    });
+  assert.match(await text("Patient"), /Reported by the patient/);
+  assert.doesNotMatch(await text("Patient"), /Only proposed|Prescribed by/);
+  assert.match(await text("Practitioner"), /Only proposed/);
+});
+
 test("a row keeps the side of a body site, and drops what a terminology adds", async () => {
   const bodySite = [{ text: "Knee", ...coded(SNOMED, "82169009", "Left knee") }];
   const text = await pageText("conditions", [condition("Arthritis (disorder)", "active", { bodySite })]);

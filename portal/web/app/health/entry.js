@@ -129,9 +129,10 @@ export function particulars(entry, shown = []) {
 }
 
 /** A clinician can read a code, and paper has no fold in which to look it up. @param {View} view @param {Entry} entry */
-function codeLine({ health }, { name }) {
+function codeLine({ health }, { type, name }) {
   const code = h("span", health?.me.role === "practitioner" ? {} : { class: "on-paper" }, ` ${name}`);
-  return h("small", {}, t("The hospital sent only a code."), code);
+  const advice = t("It may repeat another entry, and a document may name it.");
+  return h("small", {}, t("The hospital sent only a code."), code, type.startsWith("Medication") && ` ${advice}`);
 }
 
 /** @param {Entry} entry */
@@ -154,7 +155,9 @@ export function sourcesOf({ health }, entry) {
   return [...distinct.values()].flatMap((source, at) => {
     const by =
       source.by &&
-      (entry.type === "MedicationRequest" ? t("Prescribed by {name}", { name: source.by }) : apart(source.by));
+      (entry.type === "MedicationRequest" && !entry.isReportedByPatient
+        ? t("Prescribed by {name}", { name: source.by })
+        : apart(source.by));
     const parts = [!entry.date && source.date && writtenDay(source.date), by, health && sourceLink(health, source)];
     return [at > 0 && "; ", ...parts.filter(Boolean).flatMap((it, place) => [place > 0 && " · ", it])];
   });

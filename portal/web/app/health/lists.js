@@ -35,6 +35,7 @@ function repeatKey(view, entry) {
     entry.isConfirmed ? undefined : entry.certainty,
     [entry.shortDose, entry.differingDoses, entry.shortReactions ?? entry.reactions, distinguishing],
     [entry.isHighRisk, entry.isUrgent, entry.isProposal, Boolean(entry.conflicts), entry.flaws, entry.mayHaveRunOut],
+    entry.isReportedByPatient,
     isCondition || entry.remarks,
     originKey(view, entry),
   ]);

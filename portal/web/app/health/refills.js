@@ -38,7 +38,8 @@ export async function refills(health) {
     isComplete: false,
   }));
   return (/** @type {Entry} */ entry) => {
-    const isDoubtful = entry.conflicts || entry.isProposal || entry.hasRunOut || !mayApply(entry);
+    const isDoubtful =
+      entry.conflicts || entry.isProposal || entry.isReportedByPatient || entry.hasRunOut || !mayApply(entry);
     const isCurrent =
       entry.statusCode === "active" ||
       (entry.phase === "unknown" && !entry.isSupply && (!entry.status || entry.statusCode === "unknown"));

@@ -33,6 +33,7 @@ const cautions = (entry) => [
   entry.isHighRisk && tag(t("High risk"), "danger"),
   entry.conflicts && tag(t("Records disagree"), "warn"),
   entry.isProposal && tag(t("Only proposed"), "warn"),
+  entry.isReportedByPatient && tag(t("Reported by the patient")),
   ageTag(entry),
 ];
 

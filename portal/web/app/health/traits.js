@@ -41,6 +41,12 @@ function isAnswer({ type, name }, resource) {
   return type === "Observation" && !categories.includes("laboratory") && ABOUT_LIFE.test(name);
 }
 
+/** A home medicine that a hospital has noted as an order, which some systems give the intent of a proposal. @param {Fhir} resource */
+const isReportedByPatient = ({ resourceType, reportedBoolean, reportedReference, requester }) =>
+  resourceType === "MedicationRequest" &&
+  (reportedBoolean === true || Boolean(reportedReference)) &&
+  (requester?.type === "Patient" || /(^|\/)Patient\//.test(word(requester?.reference)));
+
 /** Whether it is a consent to the release of information, and says nothing about treatment. @param {Fhir} resource */
 function isAboutData(resource) {
   const codes = [...texts(resource, "scope.coding.code"), ...texts(resource, "category.coding.code")];
@@ -75,7 +81,8 @@ export function traitsOf(entry, words) {
     isConfirmed: /"confirmed"/.test(JSON.stringify(resource.verificationStatus ?? "")),
     isHighRisk: resource.criticality === "high",
     isUrgent: ["urgent", "asap", "stat"].includes(resource.priority),
-    isProposal: PROPOSALS.includes(resource.intent),
+    isProposal: PROPOSALS.includes(resource.intent) && !isReportedByPatient(resource),
+    isReportedByPatient: isReportedByPatient(resource),
     /** It names nothing that the patient has. */
     isDenial: entry.type !== "Observation" && (isDenial(entry) || isPlaceholder(entry)),
     isPlaceholder: isPlaceholder(entry),

@@ -110,7 +110,12 @@ function medicines({ chart }) {
         title: t("Active medications"),
         more: link("#/health/medications", t("All medications")),
       },
-      rows(names.slice(0, MEDICINES_SHOWN), ([entry]) => row(h("bdi", {}, shownName(entry)), [], ageTag(entry)), ""),
+      rows(
+        names.slice(0, MEDICINES_SHOWN),
+        ([entry]) =>
+          row(h("bdi", {}, shownName(entry)), [entry.hasOnlyCode && t("It may repeat another entry.")], ageTag(entry)),
+        "",
+      ),
       rest > 0 && faint(t("and {count} more", { count: rest })),
     )
   );
