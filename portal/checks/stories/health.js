@@ -126,8 +126,6 @@ async function hiding({ stage, patient, first, add }) {
   await patient.sees(/^Apixaban 5 mg · /);
   assert.match(await preview(), /Apixaban/);
   assert.doesNotMatch(await preview(), /Sertraline|Depressive/);
-  await patient.unfold("Hide later records too");
-  await patient.fill({ later: true });
   await patient.shot("hide-by-subject");
   await patient.click("Hide the selected entries");
   await add(first, "Follow-up", note("2026-02-01", "Her depression is better."), allergy("Iodine", "Rash"));

@@ -77,8 +77,6 @@ async function hiding(patient, chart) {
   ]);
   await patient.shot("hide-entries");
   await patient.click("Hide the selected entries");
-  await patient.sees("Later records are not hidden automatically");
-  await patient.misses("then waits until");
   const withoutSubject = await chart();
   assert.match(withoutSubject, /Warfarin/);
   assert.match(withoutSubject, /Atrial fibrillation/);

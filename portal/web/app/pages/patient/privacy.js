@@ -9,7 +9,7 @@ import { summary } from "../../health/summary.js";
 import { hidingForm, matching, unhidingForm } from "../../hiding/forms.js";
 import { Items, searchWordOf } from "../../hiding/items.js";
 import { isSynchronised } from "../../hiding/records.js";
-import { actions, callout, card, faint, folded, onDemand } from "../../parts.js";
+import { actions, callout, card, faint, onDemand } from "../../parts.js";
 import { go } from "../../shell.js";
 import { t } from "../../texts.js";
 import { Mistake } from "../../trouble.js";
@@ -55,7 +55,12 @@ export async function page(me) {
         card(
           t("Hidden entries"),
           hasHidden && unhidingForm(hidden),
-          (watched || isScreening) && [faint(isScreening ? laterRecords() : laterRecordsStay()), actions(stop)],
+          (watched || isScreening) && [
+            faint(
+              isScreening ? laterRecords() : t("Later records are not hidden automatically, but Home points them out."),
+            ),
+            actions(stop),
+          ],
         ),
       h("h2", {}, t("What a doctor would see")),
       faint(t("This is their summary. They can also open every document and message that is not hidden.")),
@@ -85,8 +90,6 @@ function subjectForm(health, select) {
     select({ wanted, ...(await recordsAbout(health, wanted)) });
   });
 }
-
-const laterRecordsStay = () => t("Later records are not hidden automatically, but Home points them out.");
 
 const laterRecords = () =>
   t(
@@ -138,12 +141,8 @@ function subjectOffer(health, items, { wanted, found, unsearched = [], unclassif
       ),
     ),
     isNewSubject && [
-      faint(laterRecordsStay()),
-      folded(
-        t("Hide later records too"),
-        callout("warn", laterRecords()),
-        box(t("Hold back all later records until I have checked them"), "later"),
-      ),
+      box(t("Also hide later records about this subject"), "later", true),
+      callout("warn", laterRecords()),
     ],
     Boolean(waiting?.size) && faint(t("Your doctors can then read the records that you do not select.")),
   ];
