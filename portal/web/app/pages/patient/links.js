@@ -51,8 +51,13 @@ export async function page(me, chosen) {
   const documents = items.health.records
     .filter((record) => isDocument(record) && record.status === "active")
     .filter((record) => !isSynchronised(health.contents.get(record.id)?.content))
-    // A record of one entry is offered under its topic, where it carries its state and who reported it.
-    .filter((record) => items.in(record).length !== 1 || health.unstructured.some(({ id }) => id === record.id))
+    // The patient's own single entries are offered under their topic, where they are marked as self-reported.
+    .filter(
+      (record) =>
+        record.author !== record.owner ||
+        items.in(record).length !== 1 ||
+        health.unstructured.some(({ id }) => id === record.id),
+    )
     .map(recordItem);
   const made = fresh;
   fresh = undefined;
