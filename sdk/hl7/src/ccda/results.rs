@@ -218,7 +218,9 @@ fn observation(
 fn contradicts(text: &str, value: &str) -> bool {
     let digits = |word: &str| {
         let number = word.trim_matches(['(', ')', ',', ';', '<', '>', '=']);
-        fhir::number(number).map(|_| number.replace('.', "").trim_matches('0').to_owned())
+        let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
+        let plain = format!("{}.{}", whole.trim_start_matches('0'), fraction.trim_end_matches('0'));
+        fhir::number(number).map(|_| plain)
     };
     let numbers = Vec::from_iter(text.split_whitespace().filter_map(digits));
     digits(value).is_some_and(|value| !numbers.is_empty() && !numbers.contains(&value))

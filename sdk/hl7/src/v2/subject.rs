@@ -62,7 +62,9 @@ impl Message {
             let alike = Vec::from_iter(retired.iter().filter_map(|(id, kind)| {
                 let is_untyped =
                     kind.is_empty() && number.system.starts_with(&format!("{}:", id.system));
-                (id.system == number.system || is_untyped)
+                let is_alike = id.system == number.system || is_untyped;
+                // Under an OID, an account number has the same system as a record number.
+                (is_alike && !OTHER_TYPES.contains(&kind.as_str()))
                     .then(|| Identifier { system: number.system.clone(), value: id.value.clone() })
             }));
             prior.extend(record_number(&retired).filter(|_| alike.is_empty()).cloned());

@@ -215,12 +215,22 @@ fn an_uncoded_allergen_has_its_own_name_and_the_reaction_beside_it() {
 
 #[test]
 fn a_result_whose_text_has_another_number_says_so() {
-    for (text, notes) in
-        [("INR - 3.5 (high)", "In the document: INR - 3.5 (high)"), ("INR 1.50", ""), ("INR", "")]
-    {
+    for (text, notes) in [
+        ("INR - 3.5 (high)", "In the document: INR - 3.5 (high)"),
+        ("INR 15", "In the document: INR 15"),
+        ("INR 1.50", ""),
+        ("INR", ""),
+    ] {
         let entry = format!(
             r#"<entry><observation><code code="6301-6" displayName="INR"/><text>{text}</text><value xsi:type="PQ" value="1.5"/></observation></entry>"#
         );
         assert_eq!(lines(&one("30954-2", &entry), "Observation", &["/note/0/text"]), [notes]);
     }
+}
+
+#[test]
+fn a_merge_takes_no_account_number_for_a_record_number() {
+    let other = ("A04", "PID|||777^^^&1.2.3&ISO^MR\rAL1|1|DA|2^Latex");
+    let merge = ("A40", "PID|||A^^^&1.2.3&ISO^MR\rMRG|B^^^&1.2.3&ISO^MR~777^^^&1.2.3&ISO^AN");
+    assert_eq!(allergies(&feed(&[other, merge])), ["777: Latex active", "A+B: "]);
 }
