@@ -11,6 +11,8 @@ const [PHONE, NUMBER, evidence] = ["+447700900331", "L-7031", upload("photo ID c
 export async function recovery(stage) {
   const [lost, name] = [await stage.visitor(), stage.secret("Trial Patient Lo7")];
   await signUp(lost, PHONE, { name });
+  await (await lost.go("#/health/allergies")).submit("Add an allergy", { name: "Kiwi" }, "Add to my chart");
+  await lost.sees("Self-reported");
   const old = { id: await numberOf(lost) };
   await lost.page.context().close();
   const desk = await stage.visitor("registrar-a");
@@ -36,6 +38,7 @@ export async function recovery(stage) {
   await (await patient.go("#/recover")).sees("Your earlier records are now in this account.");
   await patient.misses("stay locked");
   await (await patient.click("Open my chart")).sees("Penicillin");
+  await (await patient.go("#/health/allergies")).sees("Kiwi", "Added by you");
   await (await patient.go("#/")).sees("your doctors cannot read them until you share your chart again");
   await (await patient.click("What else has changed")).sees("What you need to set up again");
   await (await patient.go("#/insurance")).sees("cover that is recorded for your earlier account cannot be shown");

@@ -95,3 +95,23 @@ test("a conditional create stores nothing if a resource that may match cannot be
     (await server.call("Observation", { body, headers: { "if-none-exist": query } })).status;
   assert.deepEqual([await create("code=k&date=2026-03-05"), await create("code=other")], [412, 201]);
 });
+
+test("what a patient wrote in an earlier account is still hers after the accounts are linked", async () => {
+  for (const name of ["earlier", "kept"])
+    await net.run("identity", "register", name, "--organisation", "HospitalA", "--role", "patient");
+  const [earlier, kept] = await Promise.all(["earlier", "kept"].map((name) => fromFolder(net.dir, name)));
+  await earlier.records.add(record([allergy("Kiwi")]));
+  await net.run("identity", "register", "officer", "--organisation", "HospitalA", "--role", "auditor");
+  for (const registrar of ["registrar-a", "registrar-b"])
+    await net.run("office", "appoint", "officer", "--as", registrar);
+  net.file("order.txt", "an order");
+  const link = ["office", "link", "earlier", "--to", "kept", "--evidence", "order.txt", "--as"];
+  await assert.rejects(net.run(...link, "officer"));
+  await net.run(...link, "registrar-b");
+  await net.run("record", "list", "--as", "kept");
+  await net.run("consent", "allow-writing", "HospitalA", "--as", "kept");
+  await net.run("consent", "grant", "--to", "doctor-a", "--purpose", "TREAT", "--as", "kept");
+
+  const { allergies } = (await server.call(`Patient/${kept.id}/$chart`)).json;
+  assert.equal(allergies[0].sources[0].role, "patient");
+});

@@ -1,7 +1,7 @@
 // The input of a chart, with the authors' organisations and roles from the ledger.
 
-import { invalid, untrusted } from "../error.js";
-import { unlessOlderPeer } from "../health/refusals.js";
+import { hasCode, invalid, untrusted } from "../error.js";
+import { unlessAbsent, unlessOlderPeer } from "../health/refusals.js";
 import { limited, started } from "../wire/patience.js";
 import { SYSTEM_MARK } from "./tables.js";
 import { ensure, string } from "./values.js";
@@ -9,13 +9,14 @@ import { ensure, string } from "./values.js";
 /** @import { Bytes } from "../bytes.js" */
 /** @import { Purpose, Record } from "../health/model.js" */
 /** @import { Person } from "../health/person.js" */
-/** @import { Fhir, Input, InputRecord } from "./types.js" */
+/** @import { Fhir, Input, InputRecord, Role } from "./types.js" */
 /** A listed record with its content, or with the error that kept it closed. @typedef {{ record: Record, content?: Bytes, reading?: Bytes, error?: unknown }} Opened */
 
 /** The most answers of the ledger that are remembered for one reader. */
 const ANSWERS_MAX = 10_000;
 /** Enough for the mark of a synchronised record, with the longest name. */
 const MARKED_BYTES = 128;
+const WRONG_ROLE = "CR-CC-020";
 /** @type {WeakMap<Person, Map<string, Promise<unknown>>>} */
 const ANSWERS = new WeakMap();
 
@@ -46,6 +47,21 @@ function versionOf(person, { id, version, author, created, owner }, purpose) {
 /** @param {Person} person @param {string} id */
 const authorOf = (person, id) => remembered(person, id, () => person.contracts.identity.get(id));
 
+/** What an author is to the patient. Only a records officer writes with the role auditor, and does so for the hospital. @param {Person} person @param {string} id @param {string} role @param {string} patient @returns {Promise<Role>} */
+async function roleOf(person, id, role, patient) {
+  if (role === "practitioner" || role === "auditor") return "practitioner";
+  return id === patient || (await isEarlierAccount(person, id, patient)) ? "patient" : "representative";
+}
+
+/** Whether `id` is a duplicate account whose records the patient has. The ledger does not tell every reader. @param {Person} person @param {string} id @param {string} patient */
+const isEarlierAccount = (person, id, patient) =>
+  remembered(person, `${id} of ${patient}`, async () => {
+    const account = await person
+      .forPatient(patient, (caller) => caller.contracts.office.account(patient))
+      .catch((error) => (hasCode(error, WRONG_ROLE) ? undefined : unlessAbsent(error)));
+    return account?.duplicates?.includes(id) ?? false;
+  });
+
 /** Its author is not looked up, because nothing is shown in their name. @param {Record} record @param {Fhir} error @returns {InputRecord} */
 const closed = ({ id, created, size, author, org, owner }, error) => ({
   id,
@@ -68,17 +84,7 @@ async function inputRecord(person, { record, content, reading, error }, purpose)
     size: record.size,
     stored,
     content: reading ?? content,
-    author: {
-      id,
-      organisation: msp,
-      // Only a records officer writes with the role auditor, and does so for the hospital.
-      role:
-        role === "practitioner" || role === "auditor"
-          ? "practitioner"
-          : id === record.owner
-            ? "patient"
-            : "representative",
-    },
+    author: { id, organisation: msp, role: await roleOf(person, id, role, record.owner) },
     firstAuthor: { id: record.author, organisation: record.org },
   };
 }
