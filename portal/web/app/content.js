@@ -5,7 +5,7 @@ import { h } from "./dom.js";
 import { fileShown, noteText, plainText, viewer } from "./files.js";
 import { entryRow } from "./health/entry.js";
 import { chartFrom } from "./health/model.js";
-import { entriesByTopic, mayApply } from "./health/topics.js";
+import { entriesByTopic, mayApply, medicationsOf } from "./health/topics.js";
 import { fileLayout } from "./letters/read.js";
 import { letter } from "./letters/view.js";
 import { callout, facts, faint, onDemand, rows } from "./parts.js";
@@ -100,30 +100,36 @@ function clinicalContent(chart) {
           it.reason === "unresolved" ? t("This record refers to entries that it does not contain.") : it.text,
         ),
       ),
-    topics.map(([title, entries]) => h("div", {}, h("h2", {}, title), topicRows(entries))),
+    topics.map(([title, entries]) =>
+      h(
+        "div",
+        {},
+        h("h2", {}, title),
+        entries === chart.medications ? medicationRows(chart) : entryRows(currentFirst(entries)),
+      ),
+    ),
     !name && !topics.length && faint(t("This record has no medical entries.")),
   ];
 }
 
-/** A medicine that was stopped must not stand among those that are taken. @param {Chart["other"]} entries */
-function topicRows(entries) {
-  const headingOf = (/** @type {Chart["other"][0]} */ entry) => {
-    if (!entry.type.startsWith("Medication")) return "";
-    if (entry.isSupply) return t("Dispensed or given");
-    if (!mayApply(entry)) return t("Stopped or completed");
-    if (entry.isProhibition) return t("Do not take");
-    return entry.hasRunOut ? t("Older prescriptions") : t("Current medications");
-  };
-  const rank = (/** @type {Chart["other"][0]} */ entry) =>
-    mayApply(entry) && !entry.isSupply ? Number(entry.hasRunOut || entry.isProhibition) : 2;
-  const groups = Map.groupBy(
-    entries.toSorted((one, other) => rank(one) - rank(other)),
-    headingOf,
-  );
-  return [...groups].map(([heading, some]) => [
-    heading && h("h3", {}, heading),
-    rows(some, (entry) => entryRow({}, entry), ""),
-  ]);
+/** @param {Chart["other"]} entries */
+const currentFirst = (entries) => entries.toSorted((one, other) => Number(mayApply(other)) - Number(mayApply(one)));
+
+/** @param {Chart["other"]} entries */
+const entryRows = (entries) => rows(entries, (entry) => entryRow({}, entry), "");
+
+/** A medicine that was stopped must not stand among those that are taken. @param {Chart} chart */
+function medicationRows(chart) {
+  const { current, forbidden, past, supplied } = medicationsOf(chart);
+  /** @type {[string, Chart["other"]][]} */
+  const groups = [
+    [t("Current medications"), current.filter((entry) => !entry.hasRunOut)],
+    [t("Do not take"), forbidden],
+    [t("Older prescriptions"), current.filter((entry) => entry.hasRunOut)],
+    [t("Stopped or completed"), past],
+    [t("Dispensed or given"), supplied],
+  ];
+  return groups.map(([heading, entries]) => entries.length > 0 && [h("h3", {}, heading), entryRows(entries)]);
 }
 
 /** The text is shown as it was received, because parsing it would change its decimals. @param {string} text */

@@ -21,14 +21,13 @@ export const patientLink = (me, patient, name = me.kept.names?.[patient]?.name) 
 export async function patientLabel(me, patient, readable) {
   try {
     const records = (await readable).filter((it) => it.owner === patient);
-    const [{ name, names, birthDate, recordNumber, confirmedBy }] = await identitiesOf(
-      me,
-      new Map([[patient, records]]),
-    );
+    const [identity] = await identitiesOf(me, new Map([[patient, records]]));
+    const { name, names, birthDate, recordNumber, confirmedBy } = identity;
+    const isChecked = records.length > 0 && identity.isWhollyRead;
     const details = [
       birthDate && t("Born {day}", { day: birthDay(birthDate) }),
       apart(recordNumber ?? ""),
-      !confirmedBy.length && t("Identity not verified"),
+      !confirmedBy.length && (isChecked ? t("Identity not verified") : t("Identity could not be checked")),
     ];
     return h(
       "div",

@@ -90,7 +90,10 @@ async function unseenEntries(health, seen) {
     if (novelty === "seen") continue;
     // An undated "no known allergy" must not be the news, while the real allergies are history.
     const isHistory = novelty === "new" && (!isRecent(entry, health.me.now()) || (entry.isDenial && !dateOf(entry)));
-    const item = { ...mark, entry, topic, title: pressures.get(entry) ?? nameOf(entry) };
+    const name = pressures.get(entry) ?? nameOf(entry);
+    // It has only now arrived, but nothing says that it has only now happened.
+    const isUndated = novelty === "new" && !isHistory && !dateOf(entry);
+    const item = { ...mark, entry, topic, title: isUndated ? t("{name} (no date)", { name }) : name };
     if (appointments.has(entry)) {
       const news = appointmentNews(/** @type {Booked} */ (entry), novelty === "changed", moves.get(entry));
       items.push({ ...item, ...news, topic: "visits" });

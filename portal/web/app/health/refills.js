@@ -43,7 +43,7 @@ export async function refills(health) {
     const isCurrent =
       entry.statusCode === "active" ||
       (entry.phase === "unknown" && !entry.isSupply && (!entry.status || entry.statusCode === "unknown"));
-    const isTaken = isCurrent && !entry.isProhibition && !entry.isDenial && !isDoubtful;
+    const isTaken = isCurrent && !entry.isProhibition && !entry.isDenial && !entry.hasOnlyCode && !isDoubtful;
     if (!isTaken || entry.sources.every((it) => it.role !== "practitioner")) return [];
     const task = threads.find((thread) => isFor(thread, entry))?.task;
     const mayAsk = me.role === "patient" && (!task || !awaitsDecision(task) || task.needsPatient);

@@ -5,7 +5,7 @@ import { card, empty, faint, onDemand, rows } from "../parts.js";
 import { t } from "../texts.js";
 import { appointmentRow, appointmentsOf } from "./appointments.js";
 import { pagedList, wholeList } from "./lists.js";
-import { alerts, missing, unstructured } from "./notices.js";
+import { alerts, gapsIn, missing, unstructured } from "./notices.js";
 import { areAllPreliminary, preliminaryNotice } from "./preliminary.js";
 import { allResults } from "./results.js";
 import { medicineLists, noAllergies, summary } from "./summary.js";
@@ -95,11 +95,15 @@ export function section(given, base, topic) {
     health.patient === health.me.id
       ? t("Entries appear here once your hospital sends them.")
       : t("The records that you may open have no entry on this topic.");
+  const nothing =
+    gapsIn(health, types).length > 0
+      ? faint(t("The part of the chart that could be read has no entry on this topic."))
+      : empty(icon, t("Nothing recorded yet"), hint);
   return [
     topic !== "other" && alerts(health, types),
     missing(health, types),
     preliminaryNotice(view),
-    SECTIONS[topic](view) || h("div", { class: "card" }, empty(icon, t("Nothing recorded yet"), hint)),
+    SECTIONS[topic](view) || h("div", { class: "card" }, nothing),
     topic !== "notes" && unstructured(health),
   ];
 }

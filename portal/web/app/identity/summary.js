@@ -59,6 +59,8 @@ export function identityFrom(me, id, evidence) {
     confirmedBy: [...new Set(agreeing.map((it) => me.organisation(it.org)))],
     warnings: warningsOf(me, evidence),
     isIncomplete: evidence.isIncomplete,
+    /** Otherwise a hospital may have confirmed the patient in a record that is closed to this reader. */
+    isWhollyRead: !evidence.isIncomplete && evidence.unreadable.length === 0,
   };
 }
 

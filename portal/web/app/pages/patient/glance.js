@@ -5,7 +5,7 @@ import { ownSchedule } from "../../feed/visits.js";
 import { appointmentsOf, bookingTag, movedFrom, startOf, whenBooked } from "../../health/appointments.js";
 import { nameKey, shownName } from "../../health/names.js";
 import { gapsIn } from "../../health/notices.js";
-import { ageTag, flagOf } from "../../health/tags.js";
+import { ageTag, flagOf, tagsOf } from "../../health/tags.js";
 import { medicationsOf, TOPICS } from "../../health/topics.js";
 import { dateOf, headline, SHORT_CHARS_MAX } from "../../health/values.js";
 import { actions, buttonLink, faint, link, panel, row, rows } from "../../parts.js";
@@ -94,11 +94,11 @@ function resultRow(results) {
 }
 
 /** Names only: a dose belongs beside the warnings of its own page. @param {Health} health */
-function medicines({ chart }) {
-  const current = medicationsOf(chart).current.filter(
-    (entry) => entry.statusCode === "active" && !entry.isDenial && !entry.isProposal && !entry.hasRunOut,
+function medicines(health) {
+  const current = medicationsOf(health.chart).current.filter(
+    (entry) => !entry.isDenial && !entry.isProposal && !entry.hasRunOut,
   );
-  const isDoubted = (/** @type {Entry} */ entry) => Number(Boolean(ageTag(entry)));
+  const isDoubted = (/** @type {Entry} */ entry) => Number(entry.statusCode !== "active" || Boolean(ageTag(entry)));
   current.sort((one, other) => isDoubted(one) - isDoubted(other));
   const names = [...Map.groupBy(current, nameKey).values()];
   const rest = names.length - MEDICINES_SHOWN;
@@ -107,13 +107,17 @@ function medicines({ chart }) {
     panel(
       {
         icon: TOPICS.medications.icon,
-        title: t("Active medications"),
+        title: t("Current medications"),
         more: link("#/health/medications", t("All medications")),
       },
       rows(
         names.slice(0, MEDICINES_SHOWN),
         ([entry]) =>
-          row(h("bdi", {}, shownName(entry)), [entry.hasOnlyCode && t("It may repeat another entry.")], ageTag(entry)),
+          row(
+            h("bdi", {}, shownName(entry)),
+            [entry.hasOnlyCode && t("It may repeat another entry.")],
+            ...tagsOf({ health }, entry),
+          ),
         "",
       ),
       rest > 0 && faint(t("and {count} more", { count: rest })),
