@@ -5,6 +5,7 @@
 
 pub mod links;
 pub mod markdown;
+pub mod outputs;
 pub mod recipes;
 pub mod reference;
 mod repository;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-const FENCE: &str = "```";
+pub(crate) const FENCE: &str = "```";
 
 /// A Markdown page.
 pub struct Page {

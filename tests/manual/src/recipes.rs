@@ -39,6 +39,8 @@ pub struct Step {
     pub script: String,
     /// How it is run.
     pub mode: Mode,
+    /// Texts that its output must contain.
+    pub prints: Vec<String>,
 }
 
 /// How a block is run.
@@ -63,6 +65,7 @@ impl Recipes {
     pub fn of(page: &Page) -> Result<Self> {
         let mut recipes = Self { page: page.path.clone(), start: Start::Demo, steps: Vec::new() };
         let (mut default, mut marked) = (None, None);
+        let mut prints = Vec::new();
         for block in &page.blocks {
             let wrong = |problem: &str| format!("{}:{}: {problem}", page.path, block.line);
             let (line, text) = (block.line, &block.text);
@@ -70,13 +73,23 @@ impl Recipes {
                 (Kind::Code(language), _) if language == "sh" => {
                     let mode = marked.take().or_else(|| default.clone());
                     let mode = mode.unwrap_or_else(|| unmarked(text));
-                    recipes.steps.push(Step { line, script: text.clone(), mode });
+                    let prints = std::mem::take(&mut prints);
+                    if !prints.is_empty() && !matches!(mode, Mode::Run | Mode::Refused(_)) {
+                        return Err(wrong("what this block prints is never compared"));
+                    }
+                    recipes.steps.push(Step { line, script: text.clone(), mode, prints });
                 }
                 (Kind::Comment, _) if text.starts_with("setup\n") => {
                     let script = format!("{}\n", &text["setup\n".len()..]);
-                    recipes.steps.push(Step { line, script, mode: Mode::Setup });
+                    recipes.steps.push(Step {
+                        line,
+                        script,
+                        mode: Mode::Setup,
+                        prints: Vec::new(),
+                    });
                 }
-                _ if marked.is_some() => {
+                (Kind::Comment, Some(("prints", expected))) => prints.push(expected.to_owned()),
+                _ if marked.is_some() || !prints.is_empty() => {
                     return Err(wrong("a sh block must follow the comment above"));
                 }
                 (Kind::Comment, Some(("recipes", value))) => match value.split_once(' ') {
@@ -163,6 +176,15 @@ mod tests {
     }
 
     #[test]
+    fn expected_texts_belong_to_the_next_block() {
+        let text =
+            "<!-- prints: due: 56.00 -->\n<!-- prints: paid -->\n```sh\na\n```\n```sh\nb\n```\n";
+        let steps = Recipes::of(&Page::parse("a.md", text)).unwrap().steps;
+        assert_eq!(steps[0].prints, ["due: 56.00", "paid"]);
+        assert!(steps[1].prints.is_empty());
+    }
+
+    #[test]
     fn a_recipe_that_would_be_missed_is_a_problem() {
         for text in [
             "```\ncarecord demo\n```",
@@ -170,6 +192,8 @@ mod tests {
             "    carecord demo",
             "<!-- recipes: own -->",
             "<!-- not run: root -->\ntext\n```sh\nls\n```",
+            "<!-- prints: a -->\ntext\n```sh\nls\n```",
+            "<!-- prints: a -->\n<!-- not run: root -->\n```sh\nls\n```",
         ] {
             assert_eq!(check(&Repository::of(&[("a.md", text)])).problems.len(), 1, "{text}");
         }

@@ -65,5 +65,6 @@ async fn run_script(shell: &mut Shell, check: &str) -> Outcome<()> {
         }
     }
     // This fails if the script has left out a block.
-    shell.succeed("rmdir recipes").await
+    shell.succeed("rmdir recipes").await?;
+    Ok(())
 }

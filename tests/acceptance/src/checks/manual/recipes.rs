@@ -5,7 +5,8 @@ use std::path::Path;
 use carecord::error::Outcome;
 use carecord::state::replace_file;
 use carecord_manual::Repository;
-use carecord_manual::recipes::{self, Mode, Recipes, Start};
+use carecord_manual::outputs::{self, Outputs};
+use carecord_manual::recipes::{self, Mode, Recipes, Start, Step};
 
 use super::shell::Shell;
 use super::{repository, short};
@@ -14,12 +15,16 @@ use crate::{Context, Finding, checkout};
 
 /// Parts of paths, separated by commas. Only the pages that match one are run.
 const PAGE: &str = "PAGE";
+/// If this is 1, each page whose recipes succeed gets their output.
+const WRITE: &str = "WRITE";
 
 #[derive(Default)]
 struct Tally {
     pages: usize,
     blocks: usize,
     problems: Vec<String>,
+    /// Of the pages whose recipes have all succeeded.
+    outputs: Vec<(String, Outputs)>,
 }
 
 pub(super) async fn run(context: &Context) -> Outcome<Finding> {
@@ -38,11 +43,16 @@ pub(super) async fn run(context: &Context) -> Outcome<Finding> {
     for chain in chains.iter().filter(|chain| chain.iter().any(is_chosen)) {
         run_chain(context, &sources(), chain, &mut tally).await?;
     }
+    if std::env::var(WRITE).is_ok_and(|value| value == "1") {
+        for (page, printed) in &tally.outputs {
+            outputs::write(&repository, page, printed).map_err(short)?;
+        }
+    }
 
     let modes = || all.iter().flat_map(|page| &page.steps).map(|step| &step.mode);
     let elsewhere = modes().filter(|mode| matches!(mode, Mode::Checks(_))).count();
     let not_run = modes().filter(|mode| matches!(mode, Mode::NotRun(_))).count();
-    let Tally { pages, blocks, problems } = tally;
+    let Tally { pages, blocks, problems, .. } = tally;
     let figure = format!(
         "{blocks} blocks on {pages} pages ran as written, {} problems. Other checks run {elsewhere} blocks, and {not_run} are marked as not run",
         problems.len()
@@ -80,7 +90,7 @@ pub(super) async fn run_released(context: &Context, commits: &[&str]) -> Outcome
             }
         }
     }
-    let Tally { pages, blocks, problems } = tally;
+    let Tally { pages, blocks, problems, .. } = tally;
     let figure = format!(
         "{blocks} blocks on {pages} pages ran as written, {} problems. `manual-recipes` runs {unchanged} unchanged pages",
         problems.len()
@@ -147,17 +157,31 @@ async fn run_chain(
 async fn run_pages(shell: &mut Shell, chain: &[&Recipes], tally: &mut Tally) -> Outcome<()> {
     shell.start_network().await?;
     for page in chain.iter().filter(|page| page.has_work()) {
+        let mut outputs = Outputs::new();
         for step in &page.steps {
-            let result = match &step.mode {
-                Mode::Checks(_) | Mode::NotRun(_) => continue,
-                Mode::Run | Mode::Setup => shell.succeed(&step.script).await,
-                Mode::Refused(code) => shell.fail_with(&step.script, code).await,
-                Mode::Background(text) => shell.serve(&step.script, text).await,
-            };
-            result.map_err(|failure| failure.at(format!("{}:{}", page.page, step.line)))?;
-            tally.blocks += usize::from(step.mode != Mode::Setup);
+            let place = format!("{}:{}", page.page, step.line);
+            let result = run_step(shell, step).await.map_err(|failure| failure.at(place))?;
+            if let Some(output) = result.filter(|_| step.mode != Mode::Setup) {
+                outputs.insert(step.line, shell.as_a_reader_sees(&output));
+                tally.blocks += 1;
+            }
         }
+        tally.outputs.push((page.page.clone(), outputs));
         tally.pages += 1;
     }
     Ok(())
+}
+
+/// Returns what the block printed, or nothing if this check does not run it.
+async fn run_step(shell: &mut Shell, step: &Step) -> Outcome<Option<String>> {
+    let output = match &step.mode {
+        Mode::Checks(_) | Mode::NotRun(_) => return Ok(None),
+        Mode::Run | Mode::Setup => shell.succeed(&step.script).await?,
+        Mode::Refused(code) => shell.fail_with(&step.script, code).await?,
+        Mode::Background(text) => shell.serve(&step.script, text).await?,
+    };
+    match step.prints.iter().find(|text| !output.contains(*text)) {
+        Some(text) => Err(short(format!("the block did not print {text:?}:\n{output}"))),
+        None => Ok(Some(output)),
+    }
 }

@@ -97,30 +97,31 @@ impl Shell {
             if tutorial.contains("carecord network demo") { "demo" } else { "up --demo --detach" };
         let script =
             format!("export CARECORD_DIR=$__home/network\ncarecord network {start} --timeout 300");
-        self.succeed(&script).await.map_err(|failure| failure.at(self.home.display()))
+        self.succeed(&script).await.map_err(|failure| failure.at(self.home.display()))?;
+        Ok(())
     }
 
-    /// Runs a block that must succeed.
-    pub(super) async fn succeed(&mut self, script: &str) -> Outcome<()> {
+    /// Runs a block that must succeed, and returns what it printed.
+    pub(super) async fn succeed(&mut self, script: &str) -> Outcome<String> {
         let said = self.run(script).await?;
         if said.ok {
-            Ok(())
+            Ok(said.out)
         } else {
             Err(short(format!("the block failed:\n{}", said.last_words())))
         }
     }
 
-    /// Runs a block that must fail with the error `code`.
-    pub(super) async fn fail_with(&mut self, script: &str, code: &str) -> Outcome<()> {
+    /// Runs a block that must fail with the error `code`, and returns what it printed.
+    pub(super) async fn fail_with(&mut self, script: &str, code: &str) -> Outcome<String> {
         let said = self.run(script).await?;
-        if !said.ok && said.err.contains(&format!("error {code}: ")) {
-            return Ok(());
+        if !said.ok && said.out.contains(&format!("error {code}: ")) {
+            return Ok(said.out);
         }
         Err(short(format!("the block was not refused with {code}:\n{}", said.last_words())))
     }
 
-    /// Starts a block in a process group of its own, and waits until it has printed `text`.
-    pub(super) async fn serve(&mut self, script: &str, text: &str) -> Outcome<()> {
+    /// Starts a block in a process group of its own, and waits until it has printed `text`. Returns its output so far.
+    pub(super) async fn serve(&mut self, script: &str, text: &str) -> Outcome<String> {
         let wrapped =
             format!("{RESTORE}\nset -m\n(\n{script}) &\necho $! >> \"$__home/servers\"\nwait $!");
         let (mut server, deadline) = (self.bash(&wrapped).start()?, Instant::now() + TIMEOUT);
@@ -135,7 +136,7 @@ impl Shell {
         self.servers.push(server);
         self.transcript += &format!("{script}--- output\n{printed}\n");
         match printed.contains(text) {
-            true => Ok(()),
+            true => Ok(printed),
             false => Err(short(format!("the block did not print {text:?}:\n{printed}"))),
         }
     }
@@ -146,10 +147,25 @@ impl Shell {
         Ok(self.transcript)
     }
 
+    /// An output with a reader's directories in place of this machine's.
+    pub(super) fn as_a_reader_sees(&self, output: &str) -> String {
+        let places = [
+            (self.binary.as_path(), "/usr/bin/carecord"),
+            (self.home.as_path(), "/home/user"),
+            (self.checkout.as_path(), "/home/user/carecord"),
+        ];
+        let mut seen = output.to_owned();
+        for (own, readers) in places {
+            seen = seen.replace(&own.display().to_string(), readers);
+        }
+        seen
+    }
+
+    /// Both streams go to `out`, in the order in which a terminal shows them.
     async fn run(&mut self, script: &str) -> Outcome<Said> {
-        let said = self.bash(&format!("{RESTORE}\n{script}\n{SAVE}")).run(TIMEOUT).await?;
-        self.transcript +=
-            &format!("{}\n--- output\n{}{}\n", script.trim_end(), said.err, said.out);
+        let whole = format!("exec 2>&1\n{RESTORE}\n{script}\n{SAVE}");
+        let said = self.bash(&whole).run(TIMEOUT).await?;
+        self.transcript += &format!("{}\n--- output\n{}\n", script.trim_end(), said.out);
         Ok(said)
     }
 
