@@ -43,6 +43,8 @@ export const NOTICES = {
   "is no longer found in": "Some entries shown here may have been deleted there.",
   "could not be fetched from": "Some attachments could not be fetched.",
   "could not be updated": "Some data could not be updated.",
+  "is still being copied": "The chart is still being copied, so entries may be missing.",
+  "is not listed as entries": "Some data is not listed as entries. Read its documents and messages among the notes.",
   "has another version in": "Some entries have another version there, which may be newer.",
   "has disappeared from":
     "The hospital's system no longer has the patient. Its entries are shown as they were last read.",

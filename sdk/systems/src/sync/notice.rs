@@ -80,6 +80,9 @@ fn sentence(cause: Cause, kinds: &[&str], system: &str) -> String {
                 "Some {data} from {source} is not listed as entries. Read its documents and messages among the notes."
             )
         }
+        Cause::Arriving => {
+            format!("The chart is still being copied from {source}, so entries may be missing.")
+        }
         Cause::Outdated => format!("Some {data} from {source} could not be updated, {so}."),
     }
 }

@@ -74,7 +74,7 @@ impl Part {
             text::bundle(json!({"type": "collection"}), &Vec::from_iter(outcome.map(entry)));
         let title = match outcome {
             Some(_) => "Some data could not be synchronised",
-            None => "Synchronisation is complete again",
+            None => "Synchronisation is complete",
         };
         Self {
             digest: crate::digest(&[&content]),

@@ -114,14 +114,9 @@ impl Update<'_> {
         page.known = known;
         let is_unread = |kind: &str| draft.gaps.iter().chain(common).any(|it| it.touches(kind));
         Box::pin(self.writer.verify(self.person, page, is_unread)).await?;
+        Box::pin(self.announce_first_copy(&draft, page)).await?;
         let open = self.writer.open_parts(self.person, page).await?;
-        let kept_out = match Box::pin(self.write(&mut draft, (people, &copy, &open), page)).await {
-            Ok(kept_out) => kept_out,
-            Err(failure) => {
-                self.tell_if_partial(&open, page).await;
-                return Err(failure);
-            }
-        };
+        let kept_out = Box::pin(self.write(&mut draft, (people, &copy, &open), page)).await?;
         let Draft { mut gaps, mut report, .. } = draft;
         let is_unread = |kind: &str| gaps.iter().chain(common).any(|it| it.touches(kind));
         let (emptied, stuck) =
@@ -183,14 +178,15 @@ impl Update<'_> {
         self.tell([gap].into_iter(), &open, page).await
     }
 
-    /// A first copy that has broken off would pass for the whole chart. `open` has the parts from before it began.
-    async fn tell_if_partial(&self, open: &BTreeSet<String>, page: &mut Page) {
-        let is_first = open.iter().all(|part| part == notice::PART);
-        if is_first && page.parts.values().any(|part| part.version.is_some()) {
-            let gap = Gap::new(Extent::Anything, Cause::Outdated, "the first copy", "broke off");
-            // The failure that broke it off is reported, and a later round completes the chart.
-            Box::pin(self.tell_only(&gap, page)).await.ok();
+    /// A first copy that is under way or has broken off would pass for the whole chart. So its notice is written before
+    /// any entry, and stays until an update has ended.
+    async fn announce_first_copy(&self, draft: &Draft, page: &mut Page) -> Outcome<()> {
+        let is_first = page.parts.keys().all(|part| part == notice::PART);
+        if is_first && !draft.resources.all.is_empty() {
+            let gap = Gap::new(Extent::Anything, Cause::Arriving, "the first copy", "is under way");
+            self.tell_only(&gap, page).await?;
         }
+        Ok(())
     }
 
     /// `known` is what the source had before and has now; none if the chart is withdrawn.

@@ -132,6 +132,10 @@ export const PHRASES = {
     "Einige hier angezeigte Einträge wurden dort möglicherweise gelöscht.",
   "Some attachments could not be fetched.": "Einige Anhänge konnten nicht abgerufen werden.",
   "Some data could not be updated.": "Einige Daten konnten nicht aktualisiert werden.",
+  "The chart is still being copied, so entries may be missing.":
+    "Die Akte wird noch übertragen, daher können Einträge fehlen.",
+  "Some data is not listed as entries. Read its documents and messages among the notes.":
+    "Einige Daten sind nicht als Einträge aufgeführt. Lesen Sie die Dokumente und Nachrichten unter den Berichten.",
   "A field was sent twice, and only its last value is shown.":
     "Eine Angabe wurde doppelt übermittelt. Nur der letzte Wert wird angezeigt.",
   "The source has different entries with one id. One of them may be outdated.":
