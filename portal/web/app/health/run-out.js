@@ -33,18 +33,22 @@ function hoursOf(dosage) {
   return counted || courseHoursIn(text);
 }
 
-/** When its course with all refills, or else its validity, ends. NaN if nothing says so. @param {Fhir} resource @param {number} recorded */
+/** When its course or its supply with all refills, or else its validity, ends. NaN if nothing says so. @param {Fhir} resource @param {number} recorded */
 function endOf(resource, recorded) {
-  const { numberOfRepeatsAllowed, validityPeriod } = resource.dispenseRequest ?? {};
+  const { numberOfRepeatsAllowed, validityPeriod, expectedSupplyDuration: supply } = resource.dispenseRequest ?? {};
   const dosages = dosagesOf(resource);
   const hours = dosages.reduce((sum, dosage) => sum + Number(hoursOf(dosage)), 0);
   const fills = 1 + (Number(numberOfRepeatsAllowed) || 0);
   const courseEnd = hours > 0 ? recorded + hours * fills * HOUR_MS : Number.NaN;
+  // Without a number of repeats, nothing says that the supply was the last one.
+  const supplyHours =
+    Number.isInteger(numberOfRepeatsAllowed) && hoursIn(supply?.value, word(supply?.code) || word(supply?.unit));
+  const supplyEnd = supplyHours ? recorded + supplyHours * fills * HOUR_MS : Number.NaN;
   const writtenEnd = Math.max(...dosages.map((dosage) => lastDayIn(textOf(dosage))));
   // Several national profiles put the period of use into an extension.
   const periods = items(resource.extension).filter((extension) => /period/i.test(word(extension?.url)));
   const stated = [word(validityPeriod?.end), ...periods.map((extension) => word(extension.valuePeriod?.end))];
-  const ends = [courseEnd, writtenEnd, ...stated.map(Date.parse)].filter(Number.isFinite);
+  const ends = [courseEnd, supplyEnd, writtenEnd, ...stated.map(Date.parse)].filter(Number.isFinite);
   return ends.length > 0 ? Math.max(...ends, recorded) : Number.NaN;
 }
 

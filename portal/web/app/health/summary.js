@@ -83,7 +83,7 @@ export function summary(full, base) {
       medicines.old && listNote(t("Ran out over a year ago, but never closed:")),
       medicines.old,
       mention(
-        t("Ended, but not closed in the source"),
+        t("Ended, although the hospital still lists it as active"),
         past.filter((entry) => entry.statusCode === "active" && !listed.has(entry.name)),
       ),
       mention(t("Dispensed or given"), supplied),
