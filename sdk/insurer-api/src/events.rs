@@ -44,6 +44,10 @@ impl Call<'_> {
             })?;
             events.extend(self.of_plans(&next).await?);
         }
+        if events.is_empty() && !request.cursor.is_empty() {
+            // A feed waits silently for a peer that is down. Starting one at the present asks each channel for its height.
+            self.clerk.events_after(&names, "").await?;
+        }
         Ok(api::ListEventsResponse { events, cursor: feed.cursor() })
     }
 

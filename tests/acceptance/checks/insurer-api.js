@@ -201,6 +201,14 @@ const STEPS = {
     assert.ok([...program.transfers().values()].includes(9_500));
   },
 
+  async "an outage of the insurer's peer does not pass for a time without events"({ office, service }) {
+    const { cursor } = await service.call("ListEvents");
+    await office.text("network down --node insurer");
+    const { status, retryable } = await service.post("ListEvents", { cursor, waitSeconds: 1 });
+    await office.text("network up --detach");
+    assert.deepEqual([status, retryable], [503, true]);
+  },
+
   async "a card does not undo a termination by command"({ office, desk, planFile }) {
     await office.text(`claim terminate ann --last-day ${day(-1)} --plan ${planFile} --as ${CLERK}`);
     const { eligibility } = await office.run(`claim eligibility ann --member-number M-1 --born ${BORN} ${desk}`);
