@@ -150,6 +150,11 @@ async function hiding({ stage, patient, first, add }) {
   await doctor.click("Visit notes");
   await doctor.sees("Rhythm is stable");
   await doctor.misses("depression");
+  await add(first, "Check-up", note("2026-03-01", "The wound has healed."));
+  await (await patient.click("Home")).click("Your doctors cannot read new records until you check them");
+  await patient.click("Hide nothing, and let my doctors read these");
+  await patient.sees("Your doctors can now read these records.");
+  await (await (await chart()).click("Visit notes")).sees("The wound has healed");
 }
 
 async function exporting({ stage, patient }) {

@@ -80,7 +80,9 @@ function dayRow(me, entries, titles) {
     `${isLink ? t("Someone with a shared link") : apart(actorName(me, entries[0]))} · ${day(at)}`,
     h("small", {}, [!isLink && me.organisation(org), ...deeds(permitted), ...purposes].filter(Boolean).join(" · ")),
   ];
-  const denied = entries.filter((it) => it.decision === "deny" && !it.isUnjustified).length;
+  const denials = entries.filter((it) => it.decision === "deny" && !it.isUnjustified);
+  // One attempt to open a chart is one transaction, with an entry for each record.
+  const denied = new Set(denials.map((entry) => entry.tx)).size;
   return h(
     "li",
     {},

@@ -70,10 +70,11 @@ async function portalVisits(health) {
 /** Of one day's results, those outside their range come first. @param {Health} health */
 function latestResults({ chart }) {
   const dayOf = (/** @type {Entry} */ entry) => dateOf(entry).slice(0, 10);
+  const gravityOf = (/** @type {Entry} */ entry) => (entry.critical ? 2 : Number(entry.isAbnormal));
   const results = chart.results
     .flatMap((series) => series.latest)
     .filter((entry) => entry.value && !entry.isAnswer && dateOf(entry))
-    .sort((a, b) => dayOf(b).localeCompare(dayOf(a)) || Number(b.isAbnormal) - Number(a.isAbnormal));
+    .sort((a, b) => dayOf(b).localeCompare(dayOf(a)) || gravityOf(b) - gravityOf(a));
   const tests = [...Map.groupBy(results, nameKey).values()];
   return (
     results.length > 0 &&

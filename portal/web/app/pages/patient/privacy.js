@@ -133,6 +133,12 @@ function subjectOffer(health, items, { wanted, found, unsearched = [], unclassif
     ),
   ];
   const isNewSubject = wanted.words.length > 0 || Boolean(wanted.subjects?.length);
+  const releaseWaiting = () =>
+    release(
+      health,
+      [...found, ...unclassified.keys(), ...unsearched].filter((record) => waiting?.has(record)),
+    );
+  const releaseAll = () => releaseWaiting().then(() => go(t("Your doctors can now read these records.")));
   const fields = [
     !found.length && callout("plain", t("No code or word of this subject was found in a visible record.")),
     faint(
@@ -144,14 +150,14 @@ function subjectOffer(health, items, { wanted, found, unsearched = [], unclassif
       box(t("Also hide later records about this subject"), "later", true),
       callout("warn", laterRecords()),
     ],
-    Boolean(waiting?.size) && faint(t("Your doctors can then read the records that you do not select.")),
+    Boolean(waiting?.size) && [
+      !found.length && actions(button(t("Hide nothing, and let my doctors read these"), releaseAll)),
+      faint(t("If you hide some of them, your doctors can then read the others.")),
+    ],
   ];
   const afterwards = async (/** @type {import("../../forms.js").Typed} */ typed) => {
     await watchSubject(health, wanted, found, typed.has("later"));
-    await release(
-      health,
-      [...found, ...unclassified.keys(), ...unsearched].filter((record) => waiting?.has(record)),
-    );
+    await releaseWaiting();
     if (typed.has("later")) await startScreening(health);
   };
   return { groups, chosen, fields, afterwards };
