@@ -162,7 +162,7 @@ async function exporting({ stage, patient }) {
   const archive = stage.net.file("all.zip", (await patient.saved("Download everything")).buffer);
   const unzip = (...args) => execFileSync("unzip", args, { cwd: stage.net.root, encoding: "utf8" });
   const index = JSON.parse(unzip("-p", archive, "index.json"));
-  assert.equal(unzip("-t", archive).match(/ OK$/gm).length, 13);
+  assert.equal(unzip("-t", archive).match(/ OK$/gm).length, 14);
   assert.match(unzip("-p", archive, "My chart.html"), /Rhythm is stable.*Warfarin.*4\.8.*Refill request: Apixaban/s);
   assert.match(
     index.find((it) => it.source === "letter.pdf").file,

@@ -62,8 +62,10 @@ function drawBadges(me) {
   for (const entry of header.querySelectorAll("nav :is(a, button)")) {
     const count = entry.localName === "a" ? countOf(entry) : hidden;
     entry.querySelector(".badge")?.remove();
-    entry.ariaDescription = count ? t("{count} new", { count }) : null;
-    if (count) entry.append(h("span", { class: "badge", "aria-hidden": "true" }, `${count}`));
+    entry.removeAttribute("title");
+    if (!count) continue;
+    entry.setAttribute("title", t("{count} new", { count }));
+    entry.append(h("span", { class: "badge", "aria-hidden": "true" }, `${count}`));
   }
   showCount([...(badges.get(me)?.values() ?? [])].reduce((sum, count) => sum + count, 0));
 }
