@@ -4,7 +4,7 @@
   const blocks = document.querySelectorAll("pre:has(> code.language-mermaid)");
   const own = /** @type {HTMLScriptElement} */ (document.currentScript);
 
-  const draw = () => {
+  const draw = async () => {
     for (const block of blocks) {
       const diagram = document.createElement("div");
       diagram.className = "mermaid";
@@ -13,7 +13,10 @@
     }
     const { mermaid } = /** @type {any} */ (globalThis);
     mermaid.initialize({ startOnLoad: false, theme: "neutral" });
-    mermaid.run();
+    await mermaid.run();
+    // A wide diagram scrolls on a narrow screen instead of shrinking its text, and a small one keeps its own size.
+    for (const drawing of document.querySelectorAll(".mermaid > svg"))
+      if (drawing instanceof SVGElement) drawing.style.minWidth = `min(${drawing.style.maxWidth}, 36em)`;
   };
 
   if (blocks.length > 0) {
