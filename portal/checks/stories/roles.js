@@ -57,6 +57,8 @@ const PARTS = 4;
 /** Returns the number of stories. Five checks play them, so in a shortened run each plays only some `parts`. */
 export async function days(stage, ...parts) {
   const stories = [withCast, ...STANDALONE].filter((_, at) => IS_FULL_SIZE || parts.includes(at % PARTS));
+  // After this story, the links of HospitalB's staff lead to another portal.
+  stories.sort((one, other) => Number(one === confirmation) - Number(other === confirmation));
   for (const story of stories) await closingBrowsers(stage, () => story(stage));
   return stories.flatMap((it) => (it === withCast ? WITH_CAST : [it])).length;
 }
