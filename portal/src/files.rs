@@ -1,5 +1,6 @@
 //! The pages and modules, which are part of the program.
 
+mod imports;
 mod versions;
 
 use std::borrow::Cow;

@@ -50,7 +50,7 @@ async function takeOver() {
   await Object(self).clients.claim();
 }
 
-/** A module whose address has its hash. @param {string} address */
+/** A module or style sheet whose address has its hash. @param {string} address */
 const unchanging = async (address) =>
   (await caches.match(address, { cacheName: CACHE, ignoreVary: true })) ?? fetch(address);
 

@@ -6,7 +6,7 @@ import { shownName } from "../health/names.js";
 import { shownTests } from "../health/pressures.js";
 import { hasRoutineStatus } from "../health/tags.js";
 import { allEntries, resultsOf, TOPICS } from "../health/topics.js";
-import { dateOf, isRecent } from "../health/values.js";
+import { dateOf, gravityOf, isRecent } from "../health/values.js";
 import { readPrivate } from "../private-store.js";
 import { isHospitalReferral, referralFacts, referralState } from "../requests/hospital-referrals.js";
 import { apart, t } from "../texts.js";
@@ -51,30 +51,32 @@ const HISTORY = { href: "#/health", title: () => t("Earlier entries were added t
 /** @param {Reading} reading @returns {Promise<Item[]>} */
 export async function chartNews({ health, seen, markIncomplete }) {
   if (hasUnreadRecords(health)) markIncomplete();
-  const entries = await unseenEntries(health, seen);
+  const entries = await unseenEntries(health, seen, await readPrivate(health.me, RESULTS_SEEN_EARLIER));
   return [...appointmentReminders(health), ...entries, ...documents(health), ...gapNews(health)];
 }
 
+/** What `seeTopic` needs. It can be read while the chart loads. @param {Health["me"]} me */
+export const readChartMarks = (me) => Promise.all([readMarks(me), readPrivate(me, RESULTS_SEEN_EARLIER)]);
+
 /**
  * Marks what a page of Health shows as seen, and tells which of its entries were not. After a failure they stay new.
- * @param {Health} health @param {string} topic empty for the overview @returns {Promise<(entry: Entry) => boolean>}
+ * @param {Health} health @param {string} topic empty for the overview @param {ReturnType<typeof readChartMarks>} marks
+ * @returns {Promise<(entry: Entry) => boolean>}
  */
-export async function seeTopic(health, topic) {
-  const unseen = await readMarks(health.me)
-    .then((seen) => unseenEntries(health, seen))
-    .catch(() => []);
+export async function seeTopic(health, topic, marks) {
+  const unseen = await marks.then(([seen, earlierMarks]) => unseenEntries(health, seen, earlierMarks)).catch(() => []);
   const shown = unseen.filter((item) => item.topic === topic || (!topic && item.group === HISTORY));
   await saveMarks(health.me, shown.map(markOf)).catch(() => {});
   const entries = new Set(shown.filter((item) => item.group !== HISTORY).map((item) => item.entry));
   return (entry) => entries.has(entry);
 }
 
-/** @param {Health} health @param {Seen} seen @returns {Promise<EntryItem[]>} */
-async function unseenEntries(health, seen) {
+/** @param {Health} health @param {Seen} seen @param {string[]} [earlierMarks] @returns {Promise<EntryItem[]>} */
+async function unseenEntries(health, seen, earlierMarks) {
   /** @type {Set<Entry>} */
   const appointments = new Set(appointmentsOf(health));
   const withdrawn = new Set(health.chart.enteredInError);
-  const [earlierMarks, moves] = await Promise.all([readPrivate(health.me, RESULTS_SEEN_EARLIER), movesOf(health)]);
+  const moves = await movesOf(health);
   const seenEarlier = new Set(earlierMarks);
   const pressures = pressureNames(health);
   /** @type {EntryItem[]} */
@@ -106,7 +108,7 @@ async function unseenEntries(health, seen) {
     }
   }
   // A row names only its first few entries.
-  const rank = (/** @type {EntryItem} */ { entry }) => (entry.critical ? 2 : Number(entry.isAbnormal));
+  const rank = (/** @type {EntryItem} */ { entry }) => gravityOf(entry);
   const isLast = (/** @type {EntryItem} */ item) => Number(item.group === HISTORY);
   const isCancelled = (/** @type {EntryItem} */ { entry }) => Number(entry.statusCode === "cancelled");
   return items.sort((a, b) => isLast(a) - isLast(b) || rank(b) - rank(a) || isCancelled(a) - isCancelled(b));

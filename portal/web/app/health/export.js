@@ -64,7 +64,8 @@ function vaccinations(health) {
 
 /** One HTML file that opens without the portal. @param {string} title @param {HTMLElement} content */
 async function webPage(title, content) {
-  const styles = await Promise.all(STYLES.map(async (it) => (await fetch(it)).text()));
+  const sheets = [...document.querySelectorAll("link")].filter(({ href }) => STYLES.includes(new URL(href).pathname));
+  const styles = await Promise.all(sheets.map(async ({ href }) => (await fetch(href)).text()));
   const head = `<meta charset="utf-8"><meta http-equiv="Content-Security-Policy" content="${PAGE_POLICY}"><meta name="viewport" content="width=device-width"><title>${title}</title>`;
   const style = `<style>${styles.join("")}body { display: block; padding: 1rem; } summary::after, button { display: none; }</style>`;
   const body = new XMLSerializer().serializeToString(content);

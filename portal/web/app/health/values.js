@@ -116,3 +116,9 @@ function rangeBar({ quantity, bounds: { low, high }, isAbnormal, critical }) {
     svg("circle", { class: critical ? "danger" : isAbnormal ? "warn" : "", cx: `${at}%`, cy: 6, r: 5 }),
   );
 }
+
+/** 2 if a result or one of its parts is critical, 1 if it is abnormal, and otherwise 0. @param {Entry} entry */
+export function gravityOf(entry) {
+  const parts = [entry, ...(entry.components ?? [])];
+  return parts.some((part) => part.critical) ? 2 : Number(parts.some((part) => part.isAbnormal));
+}

@@ -1,7 +1,8 @@
 // A patient's own chart by topic, with their own entries, refill requests, printing and downloads.
 
+import { started } from "../../../../../sdk/javascript/src/wire/patience.js";
 import { h } from "../../dom.js";
-import { seeTopic } from "../../feed/chart.js";
+import { readChartMarks, seeTopic } from "../../feed/chart.js";
 import { button } from "../../forms.js";
 import { healthOf, healthWith } from "../../health/load.js";
 import { section, topicLinks } from "../../health/sections.js";
@@ -26,6 +27,7 @@ export function ownTopics(here) {
 
 /** @param {Session} me */
 export async function page(me, topic = "", variant = "") {
+  const marks = started(readChartMarks(me));
   const health = await healthOf(me, me.id);
   if (topic === "print" || topic === "print-immunisations") return printPage(health, topic, variant === "all");
   const [own, refill] = await Promise.all([
@@ -35,7 +37,7 @@ export async function page(me, topic = "", variant = "") {
   const view = {
     health,
     actionsFor: (/** @type {Entry} */ entry) => [refill?.(entry) ?? [], own?.removeButton(health, entry) || []],
-    isNew: await seeTopic(health, topic),
+    isNew: await seeTopic(health, topic, marks),
   };
   const exports = actions(
     buttonLink(`${BASE}/print`, t("Print or download the summary")),
