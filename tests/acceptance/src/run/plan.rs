@@ -21,6 +21,8 @@ const CHECK_SECONDS: i64 = 60;
 /// The least that a job reserves. A record shows the cores that a job got, and on a full machine that is less than it needs. If
 /// it could lower a reservation, each recorded run would put more jobs side by side than the one before.
 const CORES_MIN: f64 = 0.5;
+/// The same for a check that keeps a browser and a network busy.
+const BROWSER_CORES_MIN: f64 = 1.0;
 
 #[derive(Default)]
 pub(super) struct Plan {
@@ -148,7 +150,9 @@ impl Plan {
             };
             let cost = recorded.get(&job.id);
             let seconds = cost.map_or(guess, |cost| cost.seconds as i64);
-            job.cores = cost.map_or(CORES_MIN, |cost| cost.cores.max(CORES_MIN));
+            let least =
+                if tiers.browsers.contains(&job.id) { BROWSER_CORES_MIN } else { CORES_MIN };
+            job.cores = cost.map_or(least, |cost| cost.cores.max(least));
             job.rank = match has_budget {
                 true if tiers.long_builds.contains(&job.id) => None,
                 // Only the very first job finds the machine idle without waiting for all others.
@@ -180,5 +184,13 @@ mod tests {
         assert!(plan.jobs[3].is_alone && plan.jobs[3].rank.unwrap() < plan.jobs[1].rank.unwrap());
         plan.arrange(&Tiers::read().unwrap(), false);
         assert!(plan.jobs.iter().all(|it| it.rank.is_some()));
+    }
+
+    #[test]
+    fn a_check_with_a_browser_reserves_a_whole_core() {
+        let job = Job { id: "portal-demo".into(), ..Job::default() };
+        let mut plan = Plan { jobs: vec![job], entries: Vec::new() };
+        plan.arrange(&Tiers::read().unwrap(), false);
+        assert!(plan.jobs[0].cores >= 1.0);
     }
 }

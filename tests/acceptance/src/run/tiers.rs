@@ -36,6 +36,7 @@ pub(super) struct Tiers {
     pub(super) first: Patterns,
     pub(super) long_builds: Patterns,
     pub(super) alone: Patterns,
+    pub(super) browsers: Patterns,
     pub(super) locks: BTreeMap<String, Patterns>,
 }
 
@@ -68,8 +69,14 @@ impl Tiers {
         let ids = Vec::from_iter(
             tests.iter().map(Test::id).chain(checks.iter().map(|it| it.name.to_owned())),
         );
-        let lists =
-            [&self.slow_tests, &self.measurements, &self.first, &self.long_builds, &self.alone];
+        let lists = [
+            &self.slow_tests,
+            &self.measurements,
+            &self.first,
+            &self.long_builds,
+            &self.alone,
+            &self.browsers,
+        ];
         let mut patterns = lists.into_iter().chain(self.locks.values()).flat_map(|it| &it.0);
         match patterns.find(|pattern| !ids.iter().any(|id| matches(pattern, id))) {
             Some(unused) => {
