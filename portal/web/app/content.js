@@ -5,7 +5,7 @@ import { h } from "./dom.js";
 import { fileShown, noteText, plainText, viewer } from "./files.js";
 import { entryRow } from "./health/entry.js";
 import { chartFrom } from "./health/model.js";
-import { entriesByTopic, mayApply, medicationsOf } from "./health/topics.js";
+import { entriesByTopic, isOlderPrescription, mayApply, medicationsOf } from "./health/topics.js";
 import { fileLayout } from "./letters/read.js";
 import { letter } from "./letters/view.js";
 import { callout, facts, faint, onDemand, rows } from "./parts.js";
@@ -123,9 +123,9 @@ function medicationRows(chart) {
   const { current, forbidden, past, supplied } = medicationsOf(chart);
   /** @type {[string, Chart["other"]][]} */
   const groups = [
-    [t("Current medications"), current.filter((entry) => !entry.hasRunOut)],
+    [t("Current medications"), current.filter((entry) => !isOlderPrescription(entry))],
     [t("Do not take"), forbidden],
-    [t("Older prescriptions"), current.filter((entry) => entry.hasRunOut)],
+    [t("Older prescriptions"), current.filter(isOlderPrescription)],
     [t("Stopped or completed"), past],
     [t("Dispensed or given"), supplied],
   ];

@@ -7,7 +7,7 @@ import { readPrivate, updatePrivate } from "../private-store.js";
 import { hex, sha256 } from "../sdk.js";
 import { healthIn } from "./load.js";
 import { resultsOf } from "./topics.js";
-import { dateOf, headline, isRecent } from "./values.js";
+import { dateOf, gravityOf, headline, isRecent } from "./values.js";
 
 /** @import { Listed } from "../sdk.js" */
 /** @import { Session } from "../session.js" */
@@ -107,7 +107,7 @@ async function check(me, records, state) {
   const { chart, contents } = await healthIn(me, records[0].owner, await me.withCards(records));
   const all = [
     ...chart.results.flatMap(resultsOf),
-    ...chart.vitalSigns.flatMap(resultsOf).filter((it) => rankOf(it) > 1),
+    ...chart.vitalSigns.flatMap(resultsOf).filter((it) => gravityOf(it) > 1),
   ];
   const recent = all.filter(
     (it) => it.phase !== "past" && isNew(it, me.now()) && (it.value || it.flag || it.components || it.attachments),
@@ -133,13 +133,7 @@ async function compared(version, results, [, known = [], waiting = []] = [0]) {
 }
 
 /** Nothing says that a result without a date is new. A critical one is listed all the same, as "No date". @param {Entry} entry @param {number} now */
-const isNew = (entry, now) => (Date.parse(dateOf(entry)) ? isRecent(entry, now) : rankOf(entry) > 1);
-
-/** @param {Entry} entry */
-function rankOf(entry) {
-  const parts = [entry, ...(entry.components ?? [])];
-  return parts.some((it) => it.critical) ? 2 : Number(parts.some((it) => it.isAbnormal));
-}
+const isNew = (entry, now) => (Date.parse(dateOf(entry)) ? isRecent(entry, now) : gravityOf(entry) > 1);
 
 /** @param {Entry} entry @returns {Arrival} */
 const arrivalOf = (entry) => ({
@@ -150,5 +144,5 @@ const arrivalOf = (entry) => ({
     .replace(/^(.{80}).+/s, "$1…"),
   date: dateOf(entry),
   flag: entry.flag,
-  rank: rankOf(entry),
+  rank: gravityOf(entry),
 });

@@ -9,7 +9,7 @@ import { alerts, gapsIn, missing, sources, unstructured } from "./notices.js";
 import { areAllPreliminary, preliminaryNotice } from "./preliminary.js";
 import { isCritical, leadingResults } from "./results.js";
 import { seriesRow } from "./series.js";
-import { currentOf, directivesOf, medicationsOf, TOPICS } from "./topics.js";
+import { currentOf, directivesOf, isOlderPrescription, medicationsOf, TOPICS } from "./topics.js";
 
 /** @import { Child } from "../dom.js" */
 /** @import { IconName } from "../icons.js" */
@@ -23,11 +23,9 @@ const LINES_ON_ONE_SCREEN = { allergies: 10, medications: 26.5, older: 3, condit
 /** The medicines that may be taken today, apart from those that ran out long ago. @param {ChartView} view @param {Partial<typeof LINES_ON_ONE_SCREEN>} [most] */
 export function medicineLists(view, most = {}) {
   const { current } = medicationsOf(view.health.chart);
-  // A medicine that an alert is about stays where the alert sends its reader.
-  const isOld = (/** @type {Entry} */ entry) => entry.hasRunOut && !entry.conflicts;
-  const old = current.filter(isOld);
+  const old = current.filter(isOlderPrescription);
   const recent = current
-    .filter((entry) => !isOld(entry))
+    .filter((entry) => !isOlderPrescription(entry))
     .sort((one, other) => Number(one.mayHaveRunOut) - Number(other.mayHaveRunOut));
   const none = old.length
     ? t("Only older prescriptions are recorded.")

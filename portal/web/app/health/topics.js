@@ -77,3 +77,6 @@ export function entryFinder(chart) {
   );
   return (/** @type {string[]} */ resources) => [...new Set(resources.flatMap((name) => byResource.get(name) ?? []))];
 }
+
+/** Whether a current medicine is listed apart because it ran out long ago. One that an alert is about stays where the alert sends its reader. @param {Entry} entry */
+export const isOlderPrescription = (entry) => entry.hasRunOut && !entry.conflicts;

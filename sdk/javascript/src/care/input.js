@@ -1,7 +1,7 @@
 // The input of a chart, with the authors' organisations and roles from the ledger.
 
 import { hasCode, invalid, untrusted } from "../error.js";
-import { unlessAbsent, unlessOlderPeer } from "../health/refusals.js";
+import { unlessAbsent, unlessOlderPeer, WRONG_ROLE } from "../health/refusals.js";
 import { limited, started } from "../wire/patience.js";
 import { SYSTEM_MARK } from "./tables.js";
 import { ensure, string } from "./values.js";
@@ -16,7 +16,6 @@ import { ensure, string } from "./values.js";
 const ANSWERS_MAX = 10_000;
 /** Enough for the mark of a synchronised record, with the longest name. */
 const MARKED_BYTES = 128;
-const WRONG_ROLE = "CR-CC-020";
 /** @type {WeakMap<Person, Map<string, Promise<unknown>>>} */
 const ANSWERS = new WeakMap();
 

@@ -7,7 +7,7 @@ import { nameKey, shownName } from "../../health/names.js";
 import { gapsIn } from "../../health/notices.js";
 import { ageTag, flagOf, tagsOf } from "../../health/tags.js";
 import { medicationsOf, TOPICS } from "../../health/topics.js";
-import { dateOf, headline, SHORT_CHARS_MAX } from "../../health/values.js";
+import { dateOf, gravityOf, headline, SHORT_CHARS_MAX } from "../../health/values.js";
 import { actions, buttonLink, faint, link, panel, row, rows } from "../../parts.js";
 import { apart, t, writtenDay } from "../../texts.js";
 import { isUpcoming } from "../../visit.js";
@@ -70,7 +70,6 @@ async function portalVisits(health) {
 /** Of one day's results, those outside their range come first. @param {Health} health */
 function latestResults({ chart }) {
   const dayOf = (/** @type {Entry} */ entry) => dateOf(entry).slice(0, 10);
-  const gravityOf = (/** @type {Entry} */ entry) => (entry.critical ? 2 : Number(entry.isAbnormal));
   const results = chart.results
     .flatMap((series) => series.latest)
     .filter((entry) => entry.value && !entry.isAnswer && dateOf(entry))
