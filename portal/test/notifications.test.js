@@ -4,11 +4,15 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { after, test } from "node:test";
 import { setTimeout } from "node:timers/promises";
+import { base64 } from "../../sdk/javascript/src/bytes.js";
 import { all, makeWords, Portal, randomId, secretsOf, utf8 } from "../../sdk/javascript/src/index.js";
 import { fromFolder } from "../../sdk/javascript/src/node/index.js";
 import { network, personOf } from "../../sdk/javascript/test/network.js";
 import { newsOf } from "../web/app/notifications/news.js";
 import { askingAs, configurer, provider } from "./provider.js";
+import "./fake-browser.js";
+
+const { Session } = await import("../web/app/user.js");
 
 const net = await network("doctor-b");
 const endings = [net.down];
@@ -46,7 +50,7 @@ async function subscriber(language) {
   await person.consent.give({ grantee: { subject: doctor.id }, ...TERMS });
   const ask = askingAs(portal, person);
   await ask("notifications/subscribe", { ...(await coded(phone)), language });
-  return { id: person.id, person, phone, ask };
+  return { id: person.id, person, phone, ask, secrets };
 }
 
 /** Returns when the portal has handled everything that happened before. */
@@ -129,10 +133,11 @@ test("news from an outage gives one message, also if the provider fails or block
   assert.equal(notices(me).length, 1);
 });
 
-test("polling finds what others did, once, and leaves the audit log unchanged", async () => {
+test("polling finds what others did, once, and logs only a patient's first opening of a record", async () => {
   const me = await subscriber();
+  const kept = { id: me.id, role: "patient", name: "", encryption: [base64(await me.secrets.encryption(0))] };
   const polls = [
-    newsOf({ id: me.id, role: "patient", person: me.person, now: () => Date.now() / 1000 }),
+    newsOf(new Session(kept, me.person, portal)),
     newsOf({
       id: doctor.id,
       role: "practitioner",
@@ -150,14 +155,12 @@ test("polling finds what others did, once, and leaves the audit log unchanged", 
   // After a transaction of their own, the clinician's peer has that record too.
   await doctor.noted("records:Browse", me.id, "TREAT");
   await caughtUp();
+  const [patientHasNews, clinicianHasNews] = polls;
+  assert.equal(await patientHasNews(), false);
   const log = await all(me.person.contracts.audit.listMine);
-  assert.deepEqual(
-    [await news(), await news()],
-    [
-      [false, true],
-      [false, false],
-    ],
-  );
+  assert.equal(await clinicianHasNews(), true);
+  assert.deepEqual(await news(), [false, false]);
+  assert.deepEqual(await news(), [false, false]);
   assert.deepEqual(await all(me.person.contracts.audit.listMine), log);
 });
 

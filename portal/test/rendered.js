@@ -1,49 +1,6 @@
-// Just enough of a browser to build a chart's pages in Node.js, and to read them as lines of text.
+// Builds a chart's pages in Node.js, and reads them as lines of text.
 
-class FakeNode {
-  attributes = {};
-  children = [];
-  listeners = {};
-
-  constructor(tag) {
-    this.tag = tag;
-  }
-
-  setAttribute(name, value) {
-    this.attributes[name] = value;
-  }
-
-  addEventListener(name, listener) {
-    this.listeners[name] = listener;
-  }
-
-  replaceChildren(...children) {
-    this.children = children;
-  }
-
-  append(...children) {
-    this.children.push(...children);
-  }
-
-  remove() {
-    this.children = [];
-  }
-}
-
-const browser = {
-  Node: FakeNode,
-  localStorage: { getItem: () => "en" },
-  navigator: { language: "en-GB", languages: ["en-GB"] },
-  addEventListener() {},
-  document: {
-    documentElement: {},
-    createElement: (tag) => new FakeNode(tag),
-    createElementNS: (_, tag) => new FakeNode(tag),
-    querySelector() {},
-    addEventListener() {},
-  },
-};
-for (const [name, value] of Object.entries(browser)) Object.defineProperty(globalThis, name, { value });
+import { FakeNode } from "./fake-browser.js";
 
 const { chartFrom } = await import("../web/app/health/model.js");
 const { section } = await import("../web/app/health/sections.js");
