@@ -141,6 +141,11 @@ async fn within<T, F: Future<Output = Result<T, carecord_sdk::Error>>>(
     timeout: Duration,
     call: impl Fn() -> F,
 ) -> Outcome<T> {
+    in_time(timeout, crate::ledger(call)).await
+}
+
+/// Gives up on work that asks the ledger after `timeout`.
+async fn in_time<T>(timeout: Duration, work: impl Future<Output = Outcome<T>>) -> Outcome<T> {
     let late = |_| Err(Failure::new(Code::Deadline, "the ledger does not answer"));
-    tokio::time::timeout(timeout, crate::ledger(call)).await.unwrap_or_else(late)
+    tokio::time::timeout(timeout, work).await.unwrap_or_else(late)
 }

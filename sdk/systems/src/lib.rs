@@ -8,6 +8,7 @@
 //!
 //! Place in the flow: on top of the client. All of it runs where somebody's keys are, since it reads what is sealed for everybody else.
 
+mod authors;
 mod care;
 mod chart;
 mod downtime;

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { chartInput } from "../../javascript/src/care/index.js";
 import { all, randomId, utf8 } from "../../javascript/src/index.js";
 import { fromFolder } from "../../javascript/src/node/index.js";
 import { network } from "../../javascript/test/network.js";
@@ -96,7 +97,7 @@ test("a conditional create stores nothing if a resource that may match cannot be
   assert.deepEqual([await create("code=k&date=2026-03-05"), await create("code=other")], [412, 201]);
 });
 
-test("what a patient wrote in an earlier account is still hers after the accounts are linked", async () => {
+test("what a patient wrote in an earlier account is still hers after a link, also to a reader who may not write", async () => {
   for (const name of ["earlier", "kept"])
     await net.run("identity", "register", name, "--organisation", "HospitalA", "--role", "patient");
   const [earlier, kept] = await Promise.all(["earlier", "kept"].map((name) => fromFolder(net.dir, name)));
@@ -109,9 +110,14 @@ test("what a patient wrote in an earlier account is still hers after the account
   await assert.rejects(net.run(...link, "officer"));
   await net.run(...link, "registrar-b");
   await net.run("record", "list", "--as", "kept");
-  await net.run("consent", "allow-writing", "HospitalA", "--as", "kept");
   await net.run("consent", "grant", "--to", "doctor-a", "--purpose", "TREAT", "--as", "kept");
 
   const { allergies } = (await server.call(`Patient/${kept.id}/$chart`)).json;
   assert.equal(allergies[0].sources[0].role, "patient");
+  const listed = await doctor.records.ofPatients([kept.id], "TREAT");
+  const input = await chartInput(doctor, kept.id, await Array.fromAsync(doctor.records.openMany(listed, "TREAT")));
+  assert.deepEqual(
+    input.records.map(({ author }) => [author.id, author.role]),
+    [[earlier.id, "patient"]],
+  );
 });

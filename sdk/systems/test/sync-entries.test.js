@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { after, before, test } from "node:test";
-import { textOf } from "../../javascript/src/index.js";
+import { all, textOf } from "../../javascript/src/index.js";
 import { fromFolder } from "../../javascript/src/node/index.js";
 import { commands, network } from "../../javascript/test/network.js";
 import { concept, condition, drug, order } from "./ehr.js";
@@ -136,3 +136,26 @@ test("an earlier release's record is not divided if a rule keeps a reader out of
   assert.equal(await seen(), "gout hepatitis");
   assert.ok(await titled("gout"));
 });
+
+test(
+  "an earlier release's record is not divided if it is denied to somebody who gets a permit later",
+  UPGRADE,
+  async (t) => {
+    const { name, person, sync, syncAsEarlier, seen, titled } = await scene(t);
+    await syncAsEarlier();
+    const doctor = await fromFolder(net.dir, "doctor-b");
+    for (const grant of await all(person.contracts.consent.listMine))
+      if (grant.grantee.subject === doctor.id) await person.contracts.consent.revoke(grant.id);
+    await person.consent.give({
+      effect: "deny",
+      grantee: { subject: doctor.id },
+      verbs: ["read"],
+      purposes: ["TREAT"],
+      until: Math.floor(Date.now() / 1000) + 86_400,
+      scope: { records: [(await titled("Encounter")).id] },
+    });
+    await sync();
+    await net.run("consent", "grant", "--to", "doctor-b", "--as", name);
+    assert.equal(await seen(), "gout hepatitis");
+  },
+);

@@ -40,7 +40,7 @@ pub(super) fn give(play: &mut Play<'_>) -> Result<(), String> {
     play.by("practitioner").org().free(&["tag"]).call("consent:CustodiansFor", |c| {
         args![c.id("patient"), json!([c.id("tag")]), c.id("tag")]
     })?;
-    for function in ["consent:RecipientsOf", "consent:Custodians"] {
+    for function in ["consent:RecipientsOf", "consent:Custodians", "consent:HasOwnRules"] {
         play.by("patient").call(function, |c| args![c.id("record")])?;
     }
     play.by("patient").denies().call("consent:MayMessage", |c| args![c.id("patient")])?;

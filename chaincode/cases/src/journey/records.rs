@@ -58,6 +58,7 @@ pub(super) fn open(play: &mut Play<'_>) -> Result<(), String> {
     play.by("specialist").denies().call("consent:Check", record)?;
     play.by("specialist").call("records:Get", record)?;
     play.by("specialist").call("records:History", record)?;
+    play.by("specialist").call("records:IsByOwner", |c| args![c.id("record"), "1", "TREAT"])?;
     play.by("specialist")
         .public("each practitioner sets their own")
         .call("records:SetFeed", |_| args!["Wards", "60"])?;

@@ -6,7 +6,7 @@ use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use crate::claimed_records::{Claimed, record_tag};
 use crate::consent::candidates::candidates;
-use crate::consent::decision::{Facts, Question, Reader, decide, purposes_of};
+use crate::consent::decision::{Facts, Question, Reader, decide, in_scope, purposes_of};
 use crate::consent::emergency_terms::{self, EmergencyMode};
 use crate::consent::grant::{Grant, GrantRef, Grantee};
 use crate::consent::scan::{all_grants, grants_in};
@@ -58,11 +58,31 @@ fn new_record(
     if tags.len() > TAGS_MAX {
         return Err(codes::VALUE.because("a record has at most 16 tags").at("/tags"));
     }
-    // An id that no record and no grant has: the draft is judged by its tags alone.
-    let id = Id::new("0".repeat(32)).expect("32 hex digits");
-    let draft = Facts { id, tags, created: context.now(), withdrawn: false };
+    let draft = draft(context, tags);
     let owner = writable_patient(context, &author, patient, &draft)?;
     Ok((author, owner, draft))
+}
+
+/// The facts of a record that is added now. No record and no grant has its id, so it is judged by its tags alone.
+fn draft(context: &Context<'_>, tags: Vec<Id>) -> Facts {
+    let id = Id::new("0".repeat(32)).expect("32 hex digits");
+    Facts { id, tags, created: context.now(), withdrawn: false }
+}
+
+/// `HasOwnRules(recordId)`: whether somebody could gain or lose access to content that moves from this record to a new one.
+///
+/// Comparing today's readers would not tell, because a denial can name somebody who gets a permit only later.
+pub(crate) fn has_own_rules(context: &mut Context<'_>, id: Id) -> Result<bool, ContractError> {
+    let (record, owner) = of_caller(context, &id)?;
+    let stored = Claimed::of_record(context, &owner.id, &id)?.mark(Facts::from(&record));
+    let orgs: Option<Orgs> = context.get(&state_keys::identity::orgs())?;
+    let mut claim_tags = orgs.iter().flat_map(|orgs| &orgs.msps).map(record_tag);
+    if claim_tags.any(|tag| stored.tags.contains(&tag)) {
+        return Ok(true);
+    }
+    let new = draft(context, Vec::new());
+    let grants = all_grants(context, &owner.id)?;
+    Ok(grants.iter().any(|grant| in_scope(&grant.scope, &stored) != in_scope(&grant.scope, &new)))
 }
 
 /// `RecipientsOf(recordId)`: the same of a record that is there, for its owner and its author. Hidden or not makes no

@@ -362,6 +362,14 @@ declare! {
         errors: [PERSON, ABSENT, LIMIT],
     }
 
+    evaluate HasOwnRules(recordId) => lists::has_own_rules {
+        description: "says whether a grant or a claim treats one of the caller's records differently from a new record",
+        roles: [Patient, Practitioner],
+        route: Object("record", at(0, "")),
+        audit: Query,
+        errors: [PERSON, ABSENT, LIMIT],
+    }
+
     evaluate ListMine(after, limit) => lists::mine {
         description: "lists the caller's grants",
         roles: [Patient],

@@ -150,6 +150,14 @@ declare! {
         errors: [PERSON, ABSENT],
     }
 
+    evaluate IsByOwner(recordId, version, purpose) => open::is_by_owner {
+        description: "says whether the patient wrote a version, also in an account that was linked later, to a caller who could open it",
+        roles: [Patient, Practitioner, Insurer, Researcher],
+        route: Object("record", at(0, "")),
+        audit: Query,
+        errors: [PERSON, ABSENT],
+    }
+
     evaluate ListMine(after, limit) => list::mine {
         description: "lists the calling patient's records",
         roles: [Patient],

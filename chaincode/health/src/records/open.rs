@@ -6,6 +6,7 @@ use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use super::passing::Intent;
 use crate::{
+    account,
     audit::{self, Act, Entry},
     common_events::{ACCESS_SECONDS_MAX, CHART_ACCESS, EVIDENCE_FORM, RECORD_ACCESS, RecordAccess},
     consent::{
@@ -264,6 +265,19 @@ pub(crate) fn history(
         versions.extend(context.get::<Version>(&keys::version(&record.id, number))?);
     }
     Ok(versions)
+}
+
+/// `IsByOwner(recordId, version, purpose)`. A linked account's records keep their author, who is then not their owner.
+pub(crate) fn is_by_owner(
+    context: &mut Context<'_>,
+    id: Id,
+    version: u64,
+    purpose: Purpose,
+) -> Result<bool, ContractError> {
+    let record = get(context, id, purpose)?;
+    let version: Option<Version> = context.get(&keys::version(&record.id, version))?;
+    let version = version.ok_or_else(|| error::ABSENT.because("no such version"))?;
+    Ok(account::with_duplicates(context, &record.owner)?.contains(&version.author))
 }
 
 fn find(

@@ -145,3 +145,19 @@ fn keys_to_what_a_hospital_may_yet_claim_are_wrapped_to_the_insurer_and_those_of
         assert_eq!(found, expected, "{tags}");
     }
 }
+
+#[test]
+fn a_record_has_own_rules_if_it_is_claimed_or_a_denial_singles_it_out() {
+    let mut town = Town::new();
+    people!(town: patient, author, insurer, doctor);
+    let [plain, denied] = [(); 2].map(|()| add_record(&mut town, &author, &patient.id));
+    let claimed = add_tagged(&mut town, &author, &patient, &[tag_of(INSURER)]);
+    grant(&mut town, &patient, &json!({"subject": insurer.id}), "HPAYMT");
+    // The doctor has no permit, so the denial changes nobody's access today.
+    let denial = json!({"id": random_id(), "effect": "deny", "grantee": {"subject": doctor.id}, "verbs": ["read"],
+                        "purposes": ["TREAT"], "until": town.ledger.now + YEAR, "scope": {"records": [denied]}});
+    let _: Value = town.ok(&patient.identity, &["consent:Grant", &denial.to_string()]);
+    let answers: [bool; 3] = [&plain, &denied, &claimed]
+        .map(|record| town.ok(&author.identity, &["consent:HasOwnRules", record]));
+    assert_eq!(answers, [false, true, true]);
+}

@@ -1,7 +1,7 @@
 // The input of a chart, with the authors' organisations and roles from the ledger.
 
 import { hasCode, invalid, untrusted } from "../error.js";
-import { unlessAbsent, unlessOlderPeer, WRONG_ROLE } from "../health/refusals.js";
+import { ABSENT, unlessOlderPeer } from "../health/refusals.js";
 import { limited, started } from "../wire/patience.js";
 import { SYSTEM_MARK } from "./tables.js";
 import { ensure, string } from "./values.js";
@@ -46,20 +46,20 @@ function versionOf(person, { id, version, author, created, owner }, purpose) {
 /** @param {Person} person @param {string} id */
 const authorOf = (person, id) => remembered(person, id, () => person.contracts.identity.get(id));
 
-/** What an author is to the patient. Only a records officer writes with the role auditor, and does so for the hospital. @param {Person} person @param {string} id @param {string} role @param {string} patient @returns {Promise<Role>} */
-async function roleOf(person, id, role, patient) {
-  if (role === "practitioner" || role === "auditor") return "practitioner";
-  return id === patient || (await isEarlierAccount(person, id, patient)) ? "patient" : "representative";
+/** The author of the record's version, and what they are to the patient. @param {Person} person @param {string} id @param {Record} record @param {Purpose} purpose @returns {Promise<{ id: string, organisation: string, role: Role }>} */
+async function describedAuthor(person, id, record, purpose) {
+  const { msp: organisation, role } = await authorOf(person, id);
+  // Only a records officer writes with the role auditor, and does so for the hospital.
+  if (role === "practitioner" || role === "auditor") return { id, organisation, role: "practitioner" };
+  const isPatient = id === record.owner || (await isEarlierAccount(person, id, record, purpose));
+  return { id, organisation, role: isPatient ? "patient" : "representative" };
 }
 
-/** Whether `id` is a duplicate account whose records the patient has. The ledger does not tell every reader. @param {Person} person @param {string} id @param {string} patient */
-const isEarlierAccount = (person, id, patient) =>
-  remembered(person, `${id} of ${patient}`, async () => {
-    const account = await person
-      .forPatient(patient, (caller) => caller.contracts.office.account(patient))
-      .catch((error) => (hasCode(error, WRONG_ROLE) ? undefined : unlessAbsent(error)));
-    return account?.duplicates?.includes(id) ?? false;
-  });
+/** Whether the record's author is an account that was linked to its patient's. A peer of an older release cannot tell. @param {Person} person @param {string} author @param {Record} record @param {Purpose} purpose */
+const isEarlierAccount = (person, author, { id, version, owner }, purpose) =>
+  remembered(person, `${author} of ${owner}`, () =>
+    person.forPatient(owner, (caller) => caller.contracts.records.isByOwner(id, version, purpose)),
+  ).catch(unlessOlderPeer);
 
 /** Its author is not looked up, because nothing is shown in their name. @param {Record} record @param {Fhir} error @returns {InputRecord} */
 const closed = ({ id, created, size, author, org, owner }, error) => ({
@@ -76,14 +76,18 @@ async function inputRecord(person, { record, content, reading, error }, purpose)
   const version = await Promise.resolve(versionOf(person, record, purpose)).catch((refusal) => ({ refusal }));
   if ("refusal" in version) return closed(record, version.refusal);
   const { author: id, at: stored } = version;
-  const { msp, role } = await authorOf(person, id);
+  const author = await describedAuthor(person, id, record, purpose).catch((refusal) =>
+    // The record has been closed since it was opened.
+    hasCode(refusal, ABSENT) ? { refusal } : Promise.reject(refusal),
+  );
+  if ("refusal" in author) return closed(record, author.refusal);
   return {
     id: record.id,
     created: record.created,
     size: record.size,
     stored,
     content: reading ?? content,
-    author: { id, organisation: msp, role: await roleOf(person, id, role, record.owner) },
+    author,
     firstAuthor: { id: record.author, organisation: record.org },
   };
 }

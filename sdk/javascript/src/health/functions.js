@@ -23,7 +23,7 @@ export const FUNCTIONS = {
   },
   consent: {
     submit: "Grant Revoke EndAccess EndAccessFor RevokeInCircles Keep RevokeWithoutHome Amend Refer AcceptReferral EndReferral Request RequestOnce Approve Reject Link Unlink SetEmergency BreakGlass KeepDowntimeCopy EndDowntimeCopy ReportDowntimeReading ReviewBreakGlass",
-    evaluate: "Check Explain MayMessage GetReferral ListReferrals ListRequests ListLinks ListDowntimeCopies GetEmergency AwaitingReview Custodians EmergencyUses Overdue Recipients CustodiansFor RecipientsOf ListMine ListForMe",
+    evaluate: "Check Explain MayMessage GetReferral ListReferrals ListRequests ListLinks ListDowntimeCopies GetEmergency AwaitingReview Custodians EmergencyUses Overdue Recipients CustodiansFor RecipientsOf HasOwnRules ListMine ListForMe",
   },
   governance: {
     submit: "SetRetentionPolicy SetSeat SetRevision StartCampaign AttestGoal ClaimReward EndCampaign",
@@ -59,7 +59,7 @@ export const FUNCTIONS = {
   },
   records: {
     submit: "Add AddVersion Hide Unhide Retract Open OpenAndGet OpenMine OpenMany Browse OpenToPass OpenMineToPass Erase Derive SetRetention Hold ReleaseHold Withdraw RequestWithdrawal GrantWrite RevokeWrite Transfer AcceptTransfer MoveOn SetFeed StartScreening StopScreening ReleaseScreened EraseMany",
-    evaluate: "Get History ListMine ListClosedTo ListForMe Tombstone Kept ListWritable Written Unwritable ListWritten Authored ProveCustody Endangered GetFeed ListUnscreened GetScreening ListWithholding ListCharts ListRecentCharts DowntimeSummary",
+    evaluate: "Get History IsByOwner ListMine ListClosedTo ListForMe Tombstone Kept ListWritable Written Unwritable ListWritten Authored ProveCustody Endangered GetFeed ListUnscreened GetScreening ListWithholding ListCharts ListRecentCharts DowntimeSummary",
   },
   research: {
     submit: "PublishStudy Approve Suspend Settle Offer Accept Decline Withdraw Contribute Search AnswerSearch",
@@ -94,7 +94,7 @@ export const ROUTES = [
   { route: {"argument":0,"by":"patient"}, names: "approvals:LiftBlock consent:MayMessage consent:EndAccessFor consent:KeepDowntimeCopy consent:EndDowntimeCopy consent:Recipients consent:CustodiansFor identity:ApproveGuardian identity:AcceptGuardian identity:EndGuardian identity:Guardians identity:StartRecovery identity:VoteRecovery identity:ApproveRecovery identity:GetRecovery identity:ConfirmPatient identity:UnconfirmPatient office:Log office:Records office:Reopen office:Account records:OpenMany records:Browse records:Written records:Unwritable records:ListWritten records:GetScreening records:DowntimeSummary" },
   { route: {"argument":0,"bookmark":1,"by":"objectOrAll","kind":"mandate"}, names: "audit:ListForAuditor audit:ListActionsForAuditor" },
   { route: {"argument":0,"by":"object","kind":"transaction"}, names: "audit:Get" },
-  { route: {"argument":0,"by":"object","kind":"record"}, names: "consent:Check consent:Custodians consent:RecipientsOf office:Open records:Retract records:Open records:OpenAndGet records:OpenToPass records:Get records:History records:Erase records:Derive records:Tombstone records:Hold records:ReleaseHold records:Withdraw records:RequestWithdrawal records:Authored records:ProveCustody records:GetFeed" },
+  { route: {"argument":0,"by":"object","kind":"record"}, names: "consent:Check consent:Custodians consent:RecipientsOf consent:HasOwnRules office:Open records:Retract records:Open records:OpenAndGet records:OpenToPass records:Get records:History records:IsByOwner records:Erase records:Derive records:Tombstone records:Hold records:ReleaseHold records:Withdraw records:RequestWithdrawal records:Authored records:ProveCustody records:GetFeed" },
   { route: {"argument":0,"by":"object","field":"grant","kind":"grant"}, names: "consent:Refer" },
   { route: {"argument":0,"by":"object","kind":"referral"}, names: "consent:AcceptReferral consent:EndReferral consent:GetReferral" },
   { route: {"argument":0,"by":"patient","field":"patient"}, names: "consent:Request consent:RequestOnce consent:BreakGlass consent:ReportDowntimeReading identity:AddGuardian identity:ProveGuardianship office:Sign office:Close records:Add" },

@@ -30,6 +30,8 @@ export interface Contracts {
     get(recordId: string, purpose: Purpose): Promise<Record>;
     /** Returns a record's versions, oldest first, to a caller who could open it. For patient, practitioner, insurer, researcher. */
     history(recordId: string, purpose: Purpose): Promise<Version[]>;
+    /** Says whether the patient wrote a version, also in an account that was linked later, to a caller who could open it. For patient, practitioner, insurer, researcher. */
+    isByOwner(recordId: string, version: number, purpose: Purpose): Promise<boolean>;
     /** Lists the calling patient's records. For patient. */
     listMine(after: string, limit: number): Promise<Page<Record>>;
     /** Lists the calling patient's records that no grant lets a given reader open, now or later. For patient. */
@@ -182,6 +184,8 @@ export interface Contracts {
     custodiansFor(patientId: string, tags: string[], recordId: string): Promise<Custodian[]>;
     /** Lists the readers for whom the data key of one of the caller's records must be wrapped. For patient, practitioner, auditor. */
     recipientsOf(recordId: string): Promise<Recipient[]>;
+    /** Says whether a grant or a claim treats one of the caller's records differently from a new record. For patient, practitioner. */
+    hasOwnRules(recordId: string): Promise<boolean>;
     /** Lists the caller's grants. For patient. */
     listMine(after: string, limit: number): Promise<Page<Grant>>;
     /** Lists the active permits that name the caller personally. For patient, practitioner, insurer, researcher. */

@@ -7,7 +7,6 @@ export const TAKEN = "CR-CC-040";
 export const STATE = "CR-CC-050";
 export const LIMIT = "CR-CC-060";
 export const WRONG_CHANNEL = "CR-CC-011";
-export const WRONG_ROLE = "CR-CC-020";
 const FUNDS = "CR-CC-062";
 /** What a peer of an older release says of a newer function. */
 export const NO_SUCH_FUNCTION = "CR-CC-001";

@@ -7,13 +7,14 @@ use carecord_client::clock::now_unix_s;
 use carecord_client::error::Outcome;
 use carecord_health::model::Record;
 use carecord_health::records::{DowntimeSummary, FeedName};
-use carecord_health::vocabulary::{Purpose, Role};
+use carecord_health::vocabulary::Purpose;
 use carecord_hl7::{Settings, ccda};
 use carecord_sdk::health::{Person, calls};
 use serde_json::{Value, json};
 
 use super::copy::{Copy, Held};
-use super::{LEDGER_TIMEOUT, within};
+use super::{LEDGER_TIMEOUT, in_time, within};
+use crate::authors::Authors;
 use crate::tables::SYSTEM_MARK;
 
 /// Most bytes of records in one downtime copy.
@@ -26,6 +27,7 @@ const PURPOSE: Purpose = Purpose::EmergencyTreatment;
 /// `copy` must have only records of `summary`. One that does not open is held without content, so that the chart lists it as missing.
 pub(super) async fn fill(me: &Person, copy: &mut Copy, summary: &DowntimeSummary) {
     let mut earlier = std::mem::take(&mut copy.records);
+    let authors = Authors::default();
     let mut bytes = 0;
     let mut is_reachable = true;
     for record in &summary.records {
@@ -36,7 +38,7 @@ pub(super) async fn fill(me: &Person, copy: &mut Copy, summary: &DowntimeSummary
         let position = earlier.iter().position(|held| held.is_of(record));
         let mut held = position.map_or_else(|| unopened(record), |at| earlier.swap_remove(at));
         if held.content.is_none() && held.retry_at <= now_unix_s() && is_reachable {
-            match Box::pin(open(me, record)).await {
+            match Box::pin(open(me, &authors, record)).await {
                 Ok(opened) => held = opened,
                 Err(failure) => {
                     is_reachable = !failure.is_of_outage();
@@ -70,7 +72,7 @@ fn unopened(record: &Record) -> Held {
     }
 }
 
-async fn open(me: &Person, listed: &Record) -> Outcome<Held> {
+async fn open(me: &Person, authors: &Authors, listed: &Record) -> Outcome<Held> {
     let opened = within(OPEN_TIMEOUT, || me.open_in_emergency(&listed.id)).await?;
     let record = &opened.record;
     let mut author = record.author.clone();
@@ -85,16 +87,10 @@ async fn open(me: &Person, listed: &Record) -> Outcome<Held> {
             stored = version.at;
         }
     }
-    let subject = within(LEDGER_TIMEOUT, || me.subject(&author)).await?;
-    let role = match subject.role {
-        // Only a records officer writes with the role auditor, and does so for the hospital.
-        Role::Practitioner | Role::Auditor => "practitioner",
-        _ if author == record.owner => "patient",
-        _ => "representative",
-    };
+    let author = in_time(LEDGER_TIMEOUT, authors.of(me, &author, record, PURPOSE)).await?;
     let input = json!({
         "id": record.id, "size": record.size, "created": record.created, "stored": stored,
-        "author": {"id": author, "organisation": subject.msp, "role": role},
+        "author": {"id": author.id, "organisation": author.org, "role": author.role},
         "firstAuthor": {"id": record.author, "organisation": record.org},
     });
     // Emergency access gives a C-CDA document without its reading, so that is made again.

@@ -1,7 +1,6 @@
 //! The records behind an answer. What was opened stays in memory for a while, but no answer leaves before the ledger has permitted it anew:
 //! an access to each record that it shows something of, or else a look through the patient's list.
 
-mod authors;
 mod cache;
 mod feeds;
 mod screening;
@@ -25,11 +24,11 @@ use super::answer::{Answer, Refusal, absent, refuse};
 use super::arrivals::Arrivals;
 use super::deletions::remove_deleted_patient;
 use super::scopes::Access;
+use crate::authors::Authors;
 use crate::care::warnings;
 use crate::chart::{Chart, Feeds, Item, Sheet, Unread};
 use crate::ledger;
 use crate::resource::PATIENT_CARD;
-use authors::Authors;
 use cache::Cache;
 
 use crate::tables::RECORD_BYTES_MAX;
@@ -346,7 +345,7 @@ impl Reading<'_> {
                 let sheet = Arc::new(Sheet {
                     document: Document::read(&reading.unwrap_or(opened.content))
                         .map_err(|_| Unread::NotFhir),
-                    author: authors.of(me, &author, &record.owner).await?,
+                    author: authors.of(me, &author, &opened.record, *purpose).await?,
                     record: opened.record,
                     stored,
                 });

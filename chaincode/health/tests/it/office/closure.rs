@@ -116,6 +116,22 @@ fn a_hospital_cannot_link_accounts_alone_or_on_a_lapsed_proposal() {
 }
 
 #[test]
+fn whoever_may_read_a_record_learns_that_the_patient_wrote_it_in_a_linked_account() {
+    let mut town = Town::new();
+    people!(town: patient, author, doctor, other_doctor);
+    let [officer, _] = officers(&mut town);
+    let kept = twin(&mut town);
+    let [own, clinical] =
+        [&patient, &author].map(|writer| add_record(&mut town, writer, &patient.id));
+    grant_to(&mut town, &kept, &doctor.id, "TREAT");
+    assert_eq!(link(&mut town, &officer, &patient, &kept), "done");
+    let answers: [bool; 2] = [&own, &clinical]
+        .map(|record| town.ok(&doctor.identity, &["records:IsByOwner", record, "1", "TREAT"]));
+    assert_eq!(answers, [true, false]);
+    town.refused(&other_doctor.identity, &["records:IsByOwner", &own, "1", "TREAT"], "CR-CC-030");
+}
+
+#[test]
 fn a_link_keeps_blocks_and_its_undoing_shows_who_read_in_between() {
     let mut town = Town::new();
     people!(town: patient, author, doctor, other_doctor);

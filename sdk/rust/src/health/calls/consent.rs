@@ -316,6 +316,14 @@ pub fn recipients_of(record_id: &model::ids::Id) -> Call<Vec<model::consent::Rec
     Call::evaluate("consent:RecipientsOf", vec![encode(record_id)])
 }
 
+/// Says whether a grant or a claim treats one of the caller's records differently from a new record.
+///
+/// Roles: `patient`, `practitioner`.
+/// The call evaluates `consent:HasOwnRules`.
+pub fn has_own_rules(record_id: &model::ids::Id) -> Call<bool> {
+    Call::evaluate("consent:HasOwnRules", vec![encode(record_id)])
+}
+
 /// Lists the caller's grants.
 ///
 /// Roles: `patient`.

@@ -117,6 +117,14 @@ pub fn history(record_id: &model::ids::Id, purpose: &model::vocabulary::Purpose)
     Call::evaluate("records:History", vec![encode(record_id), encode(purpose)])
 }
 
+/// Says whether the patient wrote a version, also in an account that was linked later, to a caller who could open it.
+///
+/// Roles: `patient`, `practitioner`, `insurer`, `researcher`.
+/// The call evaluates `records:IsByOwner`.
+pub fn is_by_owner(record_id: &model::ids::Id, version: u64, purpose: &model::vocabulary::Purpose) -> Call<bool> {
+    Call::evaluate("records:IsByOwner", vec![encode(record_id), encode(version), encode(purpose)])
+}
+
 /// Lists the calling patient's records.
 ///
 /// Roles: `patient`.

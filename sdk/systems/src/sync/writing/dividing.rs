@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use carecord_client::error::Outcome;
-use carecord_health::consent::Recipient;
 use carecord_health::error::{ABSENT, LIMIT};
 use carecord_health::ids::Id;
 use carecord_health::vocabulary::Purpose;
-use carecord_sdk::health::calls::consent::{recipients, recipients_of};
+use carecord_sdk::NO_SUCH_FUNCTION;
+use carecord_sdk::health::calls::consent::has_own_rules;
 use carecord_sdk::health::calls::records::{derive, get_screening};
 use futures::{StreamExt, stream};
 
@@ -108,7 +108,7 @@ impl Writer {
 
     /// Those of the groups whose entries have the same readers in new records.
     ///
-    /// A rule that names a record does not cover new ones. While a patient screens, readers would lose the entries until their release.
+    /// A rule about a stored record does not cover new ones. While a patient screens, readers would lose the entries until their release.
     async fn divisible<'a>(
         &self,
         (patient, page): (&Id, &Page),
@@ -120,14 +120,16 @@ impl Writer {
         {
             return Ok(divisible);
         }
-        let people = |readers: Vec<Recipient>| {
-            BTreeSet::from_iter(readers.into_iter().map(|reader| reader.subject))
-        };
-        let of_new = people(ledger(|| self.me.call(recipients(patient, &[]))).await?);
         for group in groups {
             let record = self.record(patient, page, group);
-            if people(ledger(|| self.me.call(recipients_of(&record))).await?) == of_new {
-                divisible.insert(group);
+            match ledger(|| self.me.call(has_own_rules(&record))).await {
+                Ok(false) => {
+                    divisible.insert(group);
+                }
+                Ok(true) => {}
+                // An older peer cannot tell, so the record is divided after its upgrade.
+                Err(failure) if failure.code() == NO_SUCH_FUNCTION => break,
+                Err(failure) => return Err(failure),
             }
         }
         Ok(divisible)

@@ -63,6 +63,8 @@ fn calls(patient: &str, record: &str) -> Vec<(String, Option<&'static str>)> {
         (format!("records:OpenMany {patient} [\"{UNUSED_ID}\"] TREAT"), None),
         (format!("records:Get {record} TREAT"), absent),
         (format!("records:History {record} TREAT"), absent),
+        (format!("records:IsByOwner {record} 1 TREAT"), absent),
+        (format!("consent:HasOwnRules {record}"), absent),
         (format!("records:ListWritten {patient}  100"), absent),
         (format!("consent:Recipients {patient} []"), absent),
         (format!("consent:RecipientsOf {record}"), absent),

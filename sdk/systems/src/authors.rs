@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 
 use carecord_client::error::Outcome;
 use carecord_health::ids::Id;
-use carecord_health::vocabulary;
+use carecord_health::model::Record;
+use carecord_health::vocabulary::{self, Purpose};
+use carecord_sdk::NO_SUCH_FUNCTION;
 use carecord_sdk::health::{Person, calls};
 use tokio::sync::Mutex;
 
@@ -13,11 +15,9 @@ use crate::ledger;
 
 /// The most authors that are remembered.
 const AUTHORS_MAX: usize = 10_000;
-/// The refusals to describe an account: the peer is too old, the reader has the wrong role, or the reader may not see it.
-const NOT_TOLD: [&str; 3] = ["CR-CC-001", "CR-CC-020", "CR-CC-030"];
 
 #[derive(Default)]
-pub(super) struct Authors(Mutex<Known>);
+pub(crate) struct Authors(Mutex<Known>);
 
 #[derive(Default)]
 struct Known {
@@ -28,8 +28,14 @@ struct Known {
 }
 
 impl Authors {
-    /// The author `id` of a record of `patient`.
-    pub(super) async fn of(&self, me: &Person, id: &Id, patient: &Id) -> Outcome<Author> {
+    /// The person `id`, who wrote this version of a record that the caller has opened for `purpose`.
+    pub(crate) async fn of(
+        &self,
+        me: &Person,
+        id: &Id,
+        record: &Record,
+        purpose: Purpose,
+    ) -> Outcome<Author> {
         // The lock is held during the calls, so that many records of one author cause them once.
         let mut known = self.0.lock().await;
         if known.subjects.len() + known.earlier_accounts.len() >= AUTHORS_MAX {
@@ -39,7 +45,8 @@ impl Authors {
         let role = match role {
             // Only a records officer writes with the role auditor, and does so for the hospital.
             vocabulary::Role::Practitioner | vocabulary::Role::Auditor => Role::Practitioner,
-            _ if id == patient || known.is_earlier_account(me, id, patient).await? => Role::Patient,
+            _ if *id == record.owner => Role::Patient,
+            _ if known.is_earlier_account(me, id, record, purpose).await? => Role::Patient,
             _ => Role::Representative,
         };
         Ok(Author { id: id.clone(), org, role })
@@ -57,20 +64,23 @@ impl Known {
         Ok(found)
     }
 
-    /// Whether `id` is a duplicate account whose records `patient` has. The ledger does not tell every reader.
-    async fn is_earlier_account(&mut self, me: &Person, id: &Id, patient: &Id) -> Outcome<bool> {
-        let key = (id.clone(), patient.clone());
+    /// Whether the record's author `id` is an account that was linked to its patient's. A peer of an older release cannot tell.
+    async fn is_earlier_account(
+        &mut self,
+        me: &Person,
+        id: &Id,
+        record: &Record,
+        purpose: Purpose,
+    ) -> Outcome<bool> {
+        let key = (id.clone(), record.owner.clone());
         if let Some(found) = self.earlier_accounts.get(&key) {
             return Ok(*found);
         }
-        let found = ledger(|| async {
-            match me.call(calls::office::account(patient)).await {
-                Ok(account) => Ok(account.duplicates.contains(id)),
-                Err(error) if NOT_TOLD.iter().any(|code| error.is_refused(code)) => Ok(false),
-                Err(error) => Err(error),
-            }
-        })
-        .await?;
+        let call = || me.call(calls::records::is_by_owner(&record.id, record.version, &purpose));
+        let found = match ledger(call).await {
+            Err(failure) if failure.code() == NO_SUCH_FUNCTION => return Ok(false),
+            answer => answer?,
+        };
         self.earlier_accounts.insert(key, found);
         Ok(found)
     }
