@@ -72,11 +72,28 @@ impl File {
     }
 
     fn packed(&self) -> Option<&[u8]> {
-        let pack = || {
-            let mut encoder = GzEncoder::new(Vec::new(), Compression::best());
-            encoder.write_all(self.text.as_bytes()).and_then(|()| encoder.finish()).ok()
-        };
-        self.packed.get_or_init(pack).as_deref()
+        self.packed.get_or_init(|| gzip(&self.text, Compression::best())).as_deref()
+    }
+}
+
+fn gzip(text: &str, level: Compression) -> Option<Vec<u8>> {
+    let mut encoder = GzEncoder::new(Vec::new(), level);
+    encoder.write_all(text.as_bytes()).and_then(|()| encoder.finish()).ok()
+}
+
+/// Each answer has a nonce of its own, so it is compressed each time. It repeats nothing from the request, so its size tells nothing.
+fn first_page(text: &str, accepts_gzip: bool) -> Response {
+    let nonce = crate::codes::reference();
+    let headers = [
+        (header::CONTENT_SECURITY_POLICY, policy(&format!("nonce-{nonce}"))),
+        (header::VARY, HeaderValue::from_static("accept-encoding")),
+    ];
+    let page = with_nonce(text, &nonce);
+    match accepts_gzip.then(|| gzip(&page, Compression::fast())).flatten() {
+        Some(packed) => {
+            (headers, [(header::CONTENT_ENCODING, "gzip")], Html(packed)).into_response()
+        }
+        None => (headers, Html(page)).into_response(),
     }
 }
 
@@ -112,14 +129,13 @@ pub(crate) async fn serve(uri: Uri, asked: HeaderMap) -> Response {
     let Some(file) = from_sources(uri.path()).or_else(|| FILES.get(uri.path())) else {
         return (StatusCode::NOT_FOUND, "There is no such page.").into_response();
     };
-    if uri.path() == "/" {
-        let nonce = crate::codes::reference();
-        let policy = [(header::CONTENT_SECURITY_POLICY, policy(&format!("nonce-{nonce}")))];
-        return (policy, Html(with_nonce(&file.text, &nonce))).into_response();
-    }
     let says = |name, word: &str| {
         asked.get(name).and_then(|it| it.to_str().ok()).is_some_and(|it| it.contains(word))
     };
+    let accepts_gzip = says(header::ACCEPT_ENCODING, "gzip");
+    if uri.path() == "/" {
+        return first_page(&file.text, accepts_gzip);
+    }
     let is_versioned =
         uri.query().is_some() && uri.path_and_query().is_some_and(|it| *it == file.address);
     let headers = [
@@ -134,7 +150,7 @@ pub(crate) async fn serve(uri: Uri, asked: HeaderMap) -> Response {
     if says(header::IF_NONE_MATCH, &file.tag) {
         return (StatusCode::NOT_MODIFIED, headers).into_response();
     }
-    match says(header::ACCEPT_ENCODING, "gzip").then(|| file.packed()).flatten() {
+    match accepts_gzip.then(|| file.packed()).flatten() {
         Some(packed) => (headers, [(header::CONTENT_ENCODING, "gzip")], packed).into_response(),
         None => (headers, &*file.text).into_response(),
     }

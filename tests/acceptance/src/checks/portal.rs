@@ -41,7 +41,7 @@ pub(super) const CHECKS: &[Check] = &[
         name: "portal-demo",
         group: "portal",
         goal: "At the address of `carecord portal demo`, each role signs in with one click, survives a reload on each page, and meets no dead end",
-        work: |it| Box::pin(script(it, "demo")),
+        work: |it| Box::pin(demo(it)),
     },
     Check {
         name: "portal-feed",
@@ -153,6 +153,12 @@ pub(super) const CHECKS: &[Check] = &[
 
 async fn script(context: &Context, name: &str) -> Outcome<Finding> {
     script::verdict(script::check(context, "portal", name)).await
+}
+
+/// It reloads every page of 14 roles and presses every button, which takes twice as long as any other story.
+async fn demo(context: &Context) -> Outcome<Finding> {
+    const TIMEOUT: std::time::Duration = std::time::Duration::from_secs(3_600);
+    script::verdict_within(script::check(context, "portal", "demo"), TIMEOUT).await
 }
 
 /// The set-up takes over 20,000 transactions.
