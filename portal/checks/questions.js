@@ -14,25 +14,33 @@ const PHONE = { viewport: { width: 390, height: 800 } };
 const normal = (text) => text.toLowerCase().replace(/\s+/g, " ").trim();
 const shows = (text, fact) => fact.every((choices) => choices.some((it) => normal(text).includes(normal(it))));
 
+/** The name and the dose in each row of a section. */
+const medicationRows = (page, heading) =>
+  page
+    .locator("section", { hasText: heading })
+    .locator("li")
+    .evaluateAll((all) =>
+      all.map((it) => [
+        it.querySelector("strong").textContent,
+        Array.from(it.querySelectorAll(".dose"), (dose) => dose.textContent).join(" "),
+      ]),
+    );
+
 /** Each starts on the page that one tap on Home opens, and yields `[kind, isRight, what]` for each answer. */
 const QUESTIONS = {
-  async *Medications(page, { medications, stopped }) {
-    const rows = await page
-      .locator("section", { hasText: "Current medications" })
-      .locator("li")
-      .evaluateAll((all) =>
-        all.map((it) => [
-          it.querySelector("strong").textContent,
-          Array.from(it.querySelectorAll(".dose"), (dose) => dose.textContent).join(" "),
-        ]),
-      );
+  async *Medications(page, { medications, older, stopped }) {
+    const rows = await medicationRows(page, "Current medications");
+    const olderRows = await medicationRows(page, "Older prescriptions");
+    for (const [names, ...dose] of older)
+      yield ["older prescriptions", olderRows.some((it) => shows(it[0], [names]) && shows(it[1], dose)), [names, dose]];
     for (const [names, ...dose] of medications)
       yield [
         dose.length ? "medications with a dose" : "medications without one",
         rows.some((it) => shows(it[0], [names]) && shows(it[1], dose)),
         [names, dose],
       ];
-    for (const name of stopped) yield ["stopped ones left out", !rows.some((it) => shows(it[0], [[name]])), name];
+    for (const name of stopped)
+      yield ["stopped ones left out", ![...rows, ...olderRows].some((it) => shows(it[0], [[name]])), name];
   },
   async *Allergies(page, { allergies }) {
     const rows = await page.locator("main .entry").allInnerTexts();

@@ -1,6 +1,7 @@
 // The answers to a patient's questions, computed from the source files. This shares no code with the chart model.
 
 const ENDED = ["stopped", "completed", "cancelled", "entered-in-error", "not-taken"];
+const DAY_MS = 86_400_000;
 const NUMBER_WORDS = { 1: "one", 2: "two" };
 const FLAGS = { H: "high", L: "low", N: "normal", A: "abnormal", HH: "critically high", LL: "critically low" };
 
@@ -29,8 +30,10 @@ export function expected({ entry }) {
       : namesOf(it.medicationCodeableConcept);
   const orders = ofType("MedicationRequest", "MedicationStatement").filter((it) => drugOf(it).length);
   const current = orders.filter((it) => !ENDED.includes(it.status));
+  const factOf = (order) => [drugOf(order), ...(order.dosageInstruction ?? order.dosage ?? []).flatMap(doseOf)];
   return {
-    medications: current.map((it) => [drugOf(it), ...(it.dosageInstruction ?? it.dosage ?? []).flatMap(doseOf)]),
+    medications: current.filter((order) => !ranOutLongAgo(order)).map(factOf),
+    older: current.filter(ranOutLongAgo).map(factOf),
     stopped: orders.map((it) => drugOf(it)[0]).filter((name) => !current.some((it) => drugOf(it).includes(name))),
     allergies: ofType("AllergyIntolerance")
       .map(allergyOf)
@@ -38,6 +41,15 @@ export function expected({ entry }) {
     test: repeatedTest(ofType("Observation")),
     note: lastNote(ofType("DocumentReference", "Composition")),
   };
+}
+
+/** Whether the supply, with all its repeats, ended over a year ago. */
+function ranOutLongAgo({ authoredOn, dispenseRequest }) {
+  const supply = dispenseRequest?.expectedSupplyDuration;
+  const repeats = dispenseRequest?.numberOfRepeatsAllowed;
+  if (supply?.code !== "d" || repeats === undefined) return false;
+  const days = supply.value * (1 + repeats);
+  return Date.parse(authoredOn) + (days + 365) * DAY_MS < Date.now();
 }
 
 function doseOf({ text, doseAndRate, asNeededBoolean }) {
