@@ -16,7 +16,9 @@ before(async () => {
 after(() => net.down());
 
 const hold = (name) => net.run("office", "hold", name, "--evidence", "order.txt", "--as", "registrar-a");
-const chartRecords = async (records) => (await records()).filter(({ text }) => !text.includes("OperationOutcome"));
+/** The notice about missing data holds nothing of the chart, and stays as an empty record when it is over. */
+const isNotice = ({ text, card }) => text.includes("OperationOutcome") || card.title === "Synchronisation is complete";
+const chartRecords = async (records) => (await records()).filter((record) => !isNotice(record));
 
 test("a wrong match is withdrawn, and the right chart follows in new records that a lost journal finds again", async (t) => {
   const { name, person, server, sync, names, records } = await sceneOn(net, t);

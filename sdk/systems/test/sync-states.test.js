@@ -46,6 +46,7 @@ test("while the patient screens, a synchronised change is withheld with its titl
   await release();
   await startScreening();
   it.server.resources.push(result("later", "1", { code: { text: "HIV antibodies" } }));
+  it.server.resources.find(({ id }) => id === "b").code = { text: "HIV antibodies" };
   await it.sync();
   const [server, doctor, changed] = [
     await api(net, "doctor-b"),
@@ -53,19 +54,16 @@ test("while the patient screens, a synchronised change is withheld with its titl
     await waiting(),
   ];
   t.after(server.kill);
-  assert.deepEqual(
-    changed.map(({ version }) => version),
-    [2],
-  );
+  assert.deepEqual(changed.map(({ version }) => version).sort(), [1, 2]);
   assert.deepEqual((await net.run("record", "list", "--as", "doctor-b")).awaitingScreening, [it.person.id]);
   const seen = async () => {
     const chart = (await server.call(`Patient/${it.person.id}/$chart`)).json;
-    const [{ card }] = await doctor.records.withCards(changed, "TREAT");
-    return [JSON.stringify(chart).includes("HIV antibodies"), Boolean(card), states(chart)[1]];
+    const titled = (await doctor.records.withCards(changed, "TREAT")).filter(({ card }) => card);
+    return [JSON.stringify(chart).includes("HIV antibodies"), titled.length, states(chart)[1]];
   };
-  assert.deepEqual(await seen(), [false, false, ["unscreened"]]);
+  assert.deepEqual(await seen(), [false, 0, ["unscreened"]]);
   await release();
-  assert.deepEqual(await seen(), [true, true, []]);
+  assert.deepEqual(await seen(), [true, 2, []]);
 });
 
 test("a directory whose export is old is stale, although it is still read", async (t) => {

@@ -340,6 +340,7 @@ test("a hidden visit takes along what only it refers to, and each entry has its 
     "Lupus (refuted)",
     "Patient",
     "Second",
+    "Synchronisation is complete",
     ...["glucose", "glucose", "glucose", "panel", "secret", "shared", "shared"],
   ]);
   await it.person.records.hide(records.find(({ card }) => card.title === "Encounter"));
