@@ -9,8 +9,9 @@ use sha2::{Digest, Sha256};
 use crate::{
     consent::decision::Facts,
     ids::{Id, MspId},
+    model::Orgs,
     page,
-    state_keys::claims as keys,
+    state_keys::{claims as keys, identity},
 };
 
 /// The tag of records that are claims on an insurer: consent to payment opens these to it.
@@ -18,6 +19,12 @@ pub fn record_tag(insurer: &MspId) -> Id {
     let hash =
         Sha256::new().chain_update("carecord-claimed-from-v1").chain_update(insurer.as_str());
     Id::new(&hex::encode(hash.finalize())[..32]).expect("half a SHA-256 is 32 hexadecimal digits")
+}
+
+/// The tag of a claim on each member organisation.
+pub(crate) fn claim_tags(context: &mut Context<'_>) -> Result<Vec<Id>, ContractError> {
+    let orgs: Option<Orgs> = context.get(&identity::orgs())?;
+    Ok(orgs.iter().flat_map(|orgs| &orgs.msps).map(record_tag).collect())
 }
 
 /// The records that a patient's claims name, each with the tags of the insurers that it was claimed from.

@@ -45,7 +45,7 @@ pub(super) fn hash(text: &str) -> String {
 /// A file's text as it is served.
 pub(super) fn filled(text: &str) -> Cow<'_, str> {
     if text.contains(IMPORTS) {
-        first_page(text).into()
+        fill_template(text).into()
     } else if text.contains(BUILD) {
         text.replace(BUILD, &hash(&String::from_iter(ALL.iter().map(|it| it.1)))).into()
     } else {
@@ -53,7 +53,7 @@ pub(super) fn filled(text: &str) -> Cow<'_, str> {
     }
 }
 
-fn first_page(template: &str) -> String {
+fn fill_template(template: &str) -> String {
     let mut page = template.to_owned();
     for (path, address) in ADDRESSES.iter() {
         page = page.replace(&format!("=\"{path}\""), &format!("=\"{address}\""));

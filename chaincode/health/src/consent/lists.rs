@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use carecord_chaincode::{Context, ContractError, codes, json_object};
 
-use crate::claimed_records::{Claimed, record_tag};
+use crate::claimed_records::{Claimed, claim_tags};
 use crate::consent::candidates::candidates;
 use crate::consent::decision::{Facts, Question, Reader, decide, in_scope, purposes_of};
 use crate::consent::emergency_terms::{self, EmergencyMode};
@@ -14,7 +14,7 @@ use crate::consent::writing::{may_write, writable_patient};
 use crate::consent::{inherited, keys, lookup, running_emergencies};
 use crate::identity::custodian::Custodian;
 use crate::ids::{Id, MspId};
-use crate::model::{DataKey, Orgs, Record, Subject};
+use crate::model::{DataKey, Record, Subject};
 use crate::page::{self, Page};
 use crate::record_limits::TAGS_MAX;
 use crate::vocabulary::{Decision, Effect, Purpose, Role, Verb};
@@ -42,8 +42,7 @@ pub(crate) fn recipients(
     let (author, owner, draft) = new_record(context, &patient, tags)?;
     let mut billed = draft.clone();
     if draft.tags.is_empty() && author.role == Role::Practitioner {
-        let orgs: Option<Orgs> = context.get(&state_keys::identity::orgs())?;
-        billed.tags.extend(orgs.iter().flat_map(|orgs| &orgs.msps).map(record_tag));
+        billed.tags.extend(claim_tags(context)?);
     }
     readers(context, owner, &author, &draft, &billed)
 }
@@ -75,9 +74,7 @@ fn draft(context: &Context<'_>, tags: Vec<Id>) -> Facts {
 pub(crate) fn has_own_rules(context: &mut Context<'_>, id: Id) -> Result<bool, ContractError> {
     let (record, owner) = of_caller(context, &id)?;
     let stored = Claimed::of_record(context, &owner.id, &id)?.mark(Facts::from(&record));
-    let orgs: Option<Orgs> = context.get(&state_keys::identity::orgs())?;
-    let mut claim_tags = orgs.iter().flat_map(|orgs| &orgs.msps).map(record_tag);
-    if claim_tags.any(|tag| stored.tags.contains(&tag)) {
+    if claim_tags(context)?.iter().any(|tag| stored.tags.contains(tag)) {
         return Ok(true);
     }
     let new = draft(context, Vec::new());
