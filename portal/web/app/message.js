@@ -98,10 +98,7 @@ const attachmentOf = async (file) => ({
 
 /** @param {Session} me @param {Listed[]} records */
 export async function openMessages(me, records) {
-  const [contents] = await Promise.all([
-    contentsOf(me, records),
-    me.learnCarers(records.filter((it) => it.author !== it.owner).map((it) => it.author)),
-  ]);
+  const [contents] = await Promise.all([contentsOf(me, records), me.learnAuthors(records)]);
   const messages = records.map((it) => parseMessage(it, contents.get(it.id)?.content));
   // A carer chooses their own name, so it says what they are.
   for (const { record, signed } of messages)

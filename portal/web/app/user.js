@@ -31,7 +31,9 @@ export class Session {
   #cards = new Map();
   /** The ids of people who are known to act for a patient. @type {Set<string>} */
   #carers = new Set();
-  /** The ids of accounts that were linked to this patient's, once `lookUp` has met one. @type {string[]} */
+  /** Each author and patient of whom the ledger has said whether they are one person. @type {Set<string>} */
+  #checkedAuthors = new Set();
+  /** The ids of accounts that were linked to this patient's, once one of them has been met. @type {string[]} */
   #earlier = [];
   /** The ids of people without a name, by what they are called instead. @type {Map<string, string[]>} */
   #unnamed = new Map();
@@ -127,12 +129,31 @@ export class Session {
       (id) => !this.isCarer(id) && !this.directory.staff.some((it) => it.id === id),
     );
     const learn = async (/** @type {string} */ id) => {
-      if ((await this.contracts.identity.get(id)).role !== "patient") return;
-      this.#carers.add(id);
-      if (this.role === "practitioner" && (await this.contracts.office.account(id)).duplicateOf)
-        this.labels[id] = t("Earlier account of a patient or carer");
+      if ((await this.contracts.identity.get(id)).role === "patient") this.#carers.add(id);
     };
     await Promise.allSettled(unknown.map(learn));
+  }
+
+  /** Finds out which of the records' authors are carers, and which are earlier accounts of the patient. @param {Listed[]} records */
+  async learnAuthors(records) {
+    const byOthers = records.filter((record) => record.author !== record.owner);
+    await this.learnCarers(byOthers.map((record) => record.author));
+    /** One record of each author tells. @type {Map<string, Listed>} */
+    const samples = new Map();
+    for (const record of byOthers) {
+      const pair = `${record.author} ${record.owner}`;
+      if (this.isCarer(record.author) && record.status === "active" && !this.#checkedAuthors.has(pair))
+        samples.set(pair, record);
+    }
+    const learn = async (/** @type {[string, Listed]} */ [pair, { id, author, owner }]) => {
+      const isByOwner = await this.person.forPatient(owner, (caller) =>
+        caller.contracts.records.isByOwner(id, 1, this.purpose),
+      );
+      this.#checkedAuthors.add(pair);
+      if (isByOwner && owner === this.id) this.#earlier.push(author);
+      else if (isByOwner) this.labels[author] = t("Earlier account of the patient");
+    };
+    await Promise.allSettled([...samples].map(learn));
   }
 
   /** @param {string} id */

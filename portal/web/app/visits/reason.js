@@ -120,7 +120,7 @@ const grantsTo = async (me, patient, doctor) =>
 
 /** Those that the patient wrote, or somebody who acts for them. @param {Session} me @param {Listed[]} records */
 export async function byPatientSide(me, records) {
-  await me.learnCarers(records.filter((it) => it.author !== it.owner).map((it) => it.author));
+  await me.learnAuthors(records);
   return records.filter((it) => it.author === it.owner || me.isCarer(it.author));
 }
 
