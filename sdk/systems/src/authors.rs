@@ -28,6 +28,19 @@ struct Known {
 }
 
 impl Authors {
+    /// Who wrote this version of a record that the caller has opened for `purpose`. `None` if the peer does not have it yet.
+    pub(crate) async fn of_version(
+        &self,
+        me: &Person,
+        record: &Record,
+        purpose: Purpose,
+    ) -> Outcome<Option<Author>> {
+        match ledger(|| me.version_author(record, purpose)).await? {
+            Some(id) => self.of(me, &id, record, purpose).await.map(Some),
+            None => Ok(None),
+        }
+    }
+
     /// The person `id`, who wrote this version of a record that the caller has opened for `purpose`.
     pub(crate) async fn of(
         &self,

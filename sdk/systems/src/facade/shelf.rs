@@ -13,6 +13,7 @@ use std::time::{Duration, Instant};
 use carecord_client::clock::now_unix_s;
 use carecord_client::error::Outcome;
 use carecord_client::session::{from_sdk, retry};
+use carecord_health::error::ABSENT;
 use carecord_health::ids::{Id, MspId};
 use carecord_health::model::{Record, RecordStatus};
 use carecord_health::vocabulary::Purpose;
@@ -337,15 +338,20 @@ impl Reading<'_> {
         match result {
             Ok(OpenedVersion { opened, stored, reading, .. }) => {
                 self.note(record);
-                let Some(author) = ledger(|| me.version_author(&opened.record, *purpose)).await?
-                else {
-                    let why = Unread::Unopened("its author is not known yet".to_owned());
-                    return Ok(Arc::new(Sheet::unread(record, why)));
+                let unopened = |why: &str| {
+                    Ok(Arc::new(Sheet::unread(record, Unread::Unopened(why.to_owned()))))
+                };
+                let author = match authors.of_version(me, &opened.record, *purpose).await {
+                    Ok(Some(author)) => author,
+                    Ok(None) => return unopened("its author is not known yet"),
+                    // The record has been closed since it was opened.
+                    Err(failure) if failure.is(ABSENT) => return unopened(failure.code()),
+                    Err(failure) => return Err(failure),
                 };
                 let sheet = Arc::new(Sheet {
                     document: Document::read(&reading.unwrap_or(opened.content))
                         .map_err(|_| Unread::NotFhir),
-                    author: authors.of(me, &author, &opened.record, *purpose).await?,
+                    author,
                     record: opened.record,
                     stored,
                 });
