@@ -12,6 +12,9 @@ let net;
 before(async () => {
   net = await network("doctor-a");
   net.file("order.txt", "an order");
+  await net.run("identity", "register", "officer", "--organisation", "HospitalA", "--role", "auditor");
+  for (const registrar of ["registrar-a", "registrar-b"])
+    await net.run("office", "appoint", "officer", "--as", registrar);
 });
 after(() => net.down());
 
@@ -19,6 +22,29 @@ const hold = (name) => net.run("office", "hold", name, "--evidence", "order.txt"
 /** The notice about missing data holds nothing of the chart, and stays as an empty record when it is over. */
 const isNotice = ({ text, card }) => text.includes("OperationOutcome") || card.title === "Synchronisation is complete";
 const chartRecords = async (records) => (await records()).filter((record) => !isNotice(record));
+
+async function link(duplicate, kept) {
+  const command = ["office", "link", duplicate.name, "--to", kept.name, "--evidence", "order.txt", "--as"];
+  await fails(net.run(...command, "officer"), /CR-CC-056/);
+  await net.run(...command, "registrar-b");
+}
+
+/** Two patients of one EHR with an account each. `merge` retires the second, who has the results y and z. */
+async function twoAccounts(t) {
+  const survivor = await sceneOn(net, t);
+  const retired = await sceneOn(net, t);
+  const second = patient("2", retired.person);
+  const other = (id, text) => result(id, "2", { code: { text } });
+  survivor.server.resources.push(second, other("y", "Sodium"), other("z", "Hepatitis C"));
+  await survivor.sync();
+  const merge = () => {
+    second.link = [{ type: "replaced-by", other: { reference: "Patient/1" } }];
+    survivor.server.resources[0].link = [{ type: "replaces", other: { reference: "Patient/2" } }];
+  };
+  const hepatitis = (await retired.records()).find(({ text }) => text.includes("Hepatitis C"));
+  return { survivor, retired, merge, hepatitis };
+}
+const MERGED = [...ALL, "Observation/y", "Patient/2"].sort();
 
 test("a wrong match is withdrawn, and the right chart follows in new records that a lost journal finds again", async (t) => {
   const { name, person, server, sync, names, records } = await sceneOn(net, t);
@@ -59,12 +85,7 @@ test("a wrong match that a linked duplicate has brought along is withdrawn from 
   const duplicate = await sceneOn(net, t);
   kept.server.resources.push(patient("2", duplicate.person), result("z", "2"));
   await kept.sync();
-  await net.run("identity", "register", "officer", "--organisation", "HospitalA", "--role", "auditor");
-  for (const registrar of ["registrar-a", "registrar-b"])
-    await net.run("office", "appoint", "officer", "--as", registrar);
-  const link = ["office", "link", duplicate.name, "--to", kept.name, "--evidence", "order.txt", "--as"];
-  await fails(net.run(...link, "officer"), /CR-CC-056/);
-  await net.run(...link, "registrar-b");
+  await link(duplicate, kept);
   await kept.sync();
   assert.ok((await kept.names()).includes("Observation/z"));
   delete kept.server.resources.find(({ id }) => id === "2").identifier;
@@ -86,3 +107,28 @@ test("a lost journal finds the right chart again after many wrong matches", asyn
   await sync();
   assert.deepEqual(await names(), ["Observation/y", "Observation/z", "Patient/5"]);
 });
+
+test("a merge of two accounts' patients gives the survivor both charts, if the other has closed nothing", async (t) => {
+  const { survivor, retired, merge } = await twoAccounts(t);
+  merge();
+  await survivor.sync();
+  assert.deepEqual([await survivor.names(), await retired.names()], [[...MERGED, "Observation/z"].sort(), []]);
+});
+
+for (const isJournalLost of [false, true])
+  test(`a merge shows nothing that the other account has hidden${isJournalLost ? ", with a lost journal" : ""}`, async (t) => {
+    const { survivor, retired, merge, hepatitis } = await twoAccounts(t);
+    await retired.person.records.hide(hepatitis.id);
+    merge();
+    const [journal] = globSync(`${net.dir}/**/${survivor.name}/sync.json`);
+    if (isJournalLost) rmSync(journal.replace("/sync.json", ""), { recursive: true });
+    for (const _ of ["the merge", "the next round"]) {
+      const { leftOut } = await survivor.sync();
+      assert.ok(leftOut.some(({ reason }) => reason.includes("link the two accounts")));
+      assert.deepEqual([await survivor.names(), await survivor.missing()], [ALL, ["*"]]);
+    }
+    await link(retired, survivor);
+    await survivor.sync();
+    await net.run("record", "list", "--as", survivor.name);
+    assert.deepEqual([[...new Set(await survivor.names())], await survivor.missing()], [MERGED, []]);
+  });

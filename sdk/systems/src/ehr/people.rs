@@ -94,6 +94,12 @@ impl<'a> Sorted<'a> {
 }
 
 impl<'a> People<'_, 'a> {
+    /// The accounts to which the Patient with this id is mapped.
+    pub(crate) fn accounts_of(&self, patient: &str) -> Vec<Id> {
+        let patient = self.sorted.patients.get(patient).into_iter();
+        patient.flat_map(|patient| self.register.links.people(patient)).collect()
+    }
+
     /// Somebody's chart, with the newest version of each resource; `known` becomes what is there now.
     ///
     /// Different resources with one id are all in it, unless they say which is the newer.

@@ -30,6 +30,9 @@ use crate::resource::flaws;
 const SOMEBODY_ELSE: &str = "their Patient in the EHR now seems to describe somebody else; \
     if it was corrected, run once with --accept-deletions";
 
+const UNLINKED_ACCOUNT: &str = "a patient who has another Carecord account was merged into them; \
+    have the records office link the two accounts";
+
 /// Most deletions that one record lists.
 const DELETIONS_MAX: usize = 1000;
 
@@ -70,6 +73,9 @@ impl Update<'_> {
                 if !self.accepts_deletions && has_changed_person(&chart, &copy.resources) =>
             {
                 Finding::Unclear(SOMEBODY_ELSE)
+            }
+            Finding::Chart(_) if Box::pin(self.awaits_link(people, page, &known)).await? => {
+                Finding::Unclear(UNLINKED_ACCOUNT)
             }
             finding => finding,
         };
@@ -130,6 +136,30 @@ impl Update<'_> {
         report.miss(Some(self.person), &gaps);
         report.leave(Some(self.person), left_out);
         Ok(report)
+    }
+
+    /// Whether one of the chart's Patients has another account, which must be linked to this one before the chart is copied.
+    ///
+    /// A merge that has been copied is checked again only if a link permitted that, because a link can be undone.
+    async fn awaits_link(
+        &self,
+        people: &People<'_, '_>,
+        page: &Page,
+        now: &Known,
+    ) -> Outcome<bool> {
+        let origins = page.origins();
+        for patient in &now.patients {
+            let is_new = !page.known.patients.contains(patient);
+            for account in people.accounts_of(patient).iter().filter(|id| *id != self.person) {
+                let theirs = self.journal.pages.get(account);
+                if (is_new || origins.contains(account))
+                    && self.writer.could_uncover(self.person, account, theirs).await?
+                {
+                    return Ok(true);
+                }
+            }
+        }
+        Ok(false)
     }
 
     /// Marks the records that a linked account has brought along, if `people` shows that it was matched wrongly.

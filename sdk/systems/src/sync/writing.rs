@@ -2,6 +2,7 @@
 
 mod dividing;
 mod linked;
+mod merged;
 mod misfiled;
 mod orphans;
 
