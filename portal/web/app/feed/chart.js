@@ -110,7 +110,9 @@ async function unseenEntries(health, seen, earlierMarks) {
   // A row names only its first few entries.
   const isLast = (/** @type {EntryItem} */ item) => Number(item.group === HISTORY);
   const isCancelled = (/** @type {EntryItem} */ { entry }) => Number(entry.statusCode === "cancelled");
-  return items.sort((a, b) => isLast(a) - isLast(b) || gravityOf(b.entry) - gravityOf(a.entry) || isCancelled(a) - isCancelled(b));
+  return items.sort(
+    (a, b) => isLast(a) - isLast(b) || gravityOf(b.entry) - gravityOf(a.entry) || isCancelled(a) - isCancelled(b),
+  );
 }
 
 /** The two halves of a blood pressure have the name of their row under Results. @param {Health} health */

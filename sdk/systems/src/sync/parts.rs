@@ -73,7 +73,7 @@ impl Part {
         let content =
             text::bundle(json!({"type": "collection"}), &Vec::from_iter(outcome.map(entry)));
         let title = match outcome {
-            Some(_) => "Some data could not be synchronised",
+            Some(_) => "Some data is not synchronised",
             None => "Synchronisation is complete",
         };
         Self {
