@@ -60,10 +60,21 @@ pub struct Chart {
 pub struct Gap {
     /// The resource type that is affected, if it is known.
     pub kind: Option<&'static str>,
-    /// Whether it was withheld, because it may be about somebody else. Otherwise the chart has it as text.
-    pub is_withheld: bool,
+    /// What has become of it.
+    pub fate: Fate,
     /// For the operator.
     pub reason: String,
+}
+
+/// What has become of something that did not become an entry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Fate {
+    /// The chart has it as text.
+    KeptAsText,
+    /// It is left out, because it may be about somebody else.
+    Withheld,
+    /// It deletes, moves or joins data, which was not carried out. So the chart may have entries that are not the patient's.
+    NotApplied,
 }
 
 /// Whether a file that begins with these bytes is meant to be HL7 v2 or C-CDA.
@@ -129,21 +140,26 @@ impl Original {
 
 impl Gap {
     fn new(kind: &'static str, reason: impl Into<String>) -> Self {
-        Self { kind: Some(kind), is_withheld: false, reason: reason.into() }
+        Self { kind: Some(kind), fate: Fate::KeptAsText, reason: reason.into() }
     }
 
     fn of_any_kind(reason: impl Into<String>) -> Self {
-        Self { kind: None, is_withheld: false, reason: reason.into() }
+        Self { kind: None, fate: Fate::KeptAsText, reason: reason.into() }
+    }
+
+    fn of_unapplied(trigger: &str) -> Self {
+        let reason = format!("an ADT {trigger} message was not applied");
+        Self { kind: None, fate: Fate::NotApplied, reason }
     }
 
     fn of_misfiled() -> Self {
         let reason = "a document for another patient has replaced one of this patient, so its entries are withheld";
-        Self { kind: None, is_withheld: true, reason: reason.to_owned() }
+        Self { kind: None, fate: Fate::Withheld, reason: reason.to_owned() }
     }
 
     fn of_stranger() -> Self {
         let reason = "something under this record number has another name and date of birth, so it is withheld";
-        Self { kind: None, is_withheld: true, reason: reason.to_owned() }
+        Self { kind: None, fate: Fate::Withheld, reason: reason.to_owned() }
     }
 }
 

@@ -20,7 +20,7 @@ mod visits;
 use std::collections::BTreeSet;
 
 use crate::fhir::{self, pruned};
-use crate::{Chart, Gap, Settings};
+use crate::{Chart, Fate, Gap, Settings};
 pub use acknowledgement::{Verdict, acknowledgement};
 use event::Event;
 pub(crate) use file::{is_recognised, read_file};
@@ -88,7 +88,7 @@ fn note_unread(event: &Event<'_>, gaps: &mut BTreeSet<Gap>) {
     if !matches!(kind, "ADT" | "ORU" | "MDM") {
         let reason = format!("messages of the type {kind} are kept as text");
         let known = UNREAD_TYPES.iter().find(|(types, _)| types.contains(&kind));
-        gaps.insert(Gap { kind: known.map(|(_, kind)| *kind), is_withheld: false, reason });
+        gaps.insert(Gap { kind: known.map(|(_, kind)| *kind), fate: Fate::KeptAsText, reason });
         return;
     }
     let out_of_place = [("AL1", "AllergyIntolerance"), ("IAM", "AllergyIntolerance")];

@@ -57,8 +57,7 @@ pub(super) fn families(events: Vec<Event<'_>>) -> Vec<Family<'_>> {
             let is_done = !is_merge
                 || (!event.subject.prior.is_empty() && merges.add(&id, &event.registration));
             if is_unapplied || !is_done {
-                let reason = format!("an ADT {} message was not applied", event.trigger);
-                registration.gaps.insert(Gap::of_any_kind(reason));
+                registration.gaps.insert(Gap::of_unapplied(&event.trigger));
             }
             if *number == event.subject.number {
                 registration.update(event);

@@ -204,6 +204,15 @@ fn a_message_about_somebody_else_is_withheld_unless_the_visit_shows_one_person()
 }
 
 #[test]
+fn a_deletion_or_move_that_is_not_carried_out_is_reported_as_such() {
+    for kind in ["ADT^A29", "ADT^A43"] {
+        let chart = chart(&[potassium(8, "6.9", "F"), message(kind, 9, &[PID])]);
+        assert_eq!(results(&chart), ["final 6.9"]);
+        assert!(chart.gaps.iter().any(|gap| gap.fate == carecord_hl7::Fate::NotApplied), "{kind}");
+    }
+}
+
+#[test]
 fn each_patient_of_a_message_gets_only_their_own_segments() {
     let both = potassium(8, "6.9", "F") + "PID|||2^^^H^MR\rOBR|1||A2\rOBX|1|NM|K||3.3||||||F\r";
     let all = charts(&[both], &Settings::default());

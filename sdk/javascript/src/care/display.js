@@ -45,6 +45,8 @@ export const NOTICES = {
   "could not be updated": "Some data could not be updated.",
   "is still being copied": "The chart is still being copied, so entries may be missing.",
   "is not listed as entries": "Some data is not listed as entries. Read its documents and messages among the notes.",
+  "that change is not shown":
+    "Some data was deleted, moved or joined there, and that change is not shown. Entries may be missing, or may be somebody else's.",
   "has another version in": "Some entries have another version there, which may be newer.",
   "has disappeared from":
     "The hospital's system no longer has the patient. Its entries are shown as they were last read.",

@@ -63,6 +63,8 @@ pub(crate) enum Cause {
     Withdrawn,
     /// A part of an HL7 v2 message or a C-CDA document did not become an entry. The chart has it as text.
     OnlyText,
+    /// An HL7 v2 message that deletes, moves or joins data was not carried out.
+    NotApplied,
     /// The chart's first copy is not finished.
     Arriving,
 }

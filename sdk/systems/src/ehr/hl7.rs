@@ -5,7 +5,7 @@ use std::path::Path;
 
 use carecord_client::error::{Failure, Outcome};
 use carecord_hl7::ccda::Replacements;
-use carecord_hl7::{Chart, Original, Settings};
+use carecord_hl7::{Chart, Fate, Original, Settings};
 use carecord_sdk::fhir::folder::File;
 use carecord_sdk::fhir::read::Document;
 use clap::Args;
@@ -174,7 +174,11 @@ impl Files {
 impl Gap {
     /// The fold has seen all originals, so such a gap prevents no deletion.
     pub(crate) fn of_original(gap: &carecord_hl7::Gap) -> Self {
-        let cause = if gap.is_withheld { Cause::Unassigned } else { Cause::OnlyText };
+        let cause = match gap.fate {
+            Fate::KeptAsText => Cause::OnlyText,
+            Fate::Withheld => Cause::Unassigned,
+            Fate::NotApplied => Cause::NotApplied,
+        };
         Self::new(
             Extent::Unseen(gap.kind.map(str::to_owned)),
             cause,

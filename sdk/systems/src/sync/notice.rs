@@ -80,6 +80,10 @@ fn sentence(cause: Cause, kinds: &[&str], system: &str) -> String {
                 "Some {data} from {source} is not listed as entries. Read its documents and messages among the notes."
             )
         }
+        Cause::NotApplied => format!(
+            "Some of the patient's data was deleted, moved or joined in {source}, and that change is not shown. \
+             Entries may be missing, or may be somebody else's."
+        ),
         Cause::Arriving => {
             format!("The chart is still being copied from {source}, so entries may be missing.")
         }

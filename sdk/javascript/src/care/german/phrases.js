@@ -136,6 +136,8 @@ export const PHRASES = {
     "Die Akte wird noch übertragen, daher können Einträge fehlen.",
   "Some data is not listed as entries. Read its documents and messages among the notes.":
     "Einige Daten sind nicht als Einträge aufgeführt. Lesen Sie die Dokumente und Nachrichten unter den Berichten.",
+  "Some data was deleted, moved or joined there, and that change is not shown. Entries may be missing, or may be somebody else's.":
+    "Dort wurden Daten gelöscht, verschoben oder zusammengeführt, was hier nicht übernommen wurde. Einträge können fehlen oder zu einer anderen Person gehören.",
   "A field was sent twice, and only its last value is shown.":
     "Eine Angabe wurde doppelt übermittelt. Nur der letzte Wert wird angezeigt.",
   "The source has different entries with one id. One of them may be outdated.":
