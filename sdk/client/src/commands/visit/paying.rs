@@ -63,7 +63,8 @@ pub(super) async fn confirm(me: &Acting, step: Confirm) -> Outcome<()> {
 
 pub(super) async fn invoice(me: &Acting, step: Extras) -> Outcome<()> {
     let (visit, channel) = unpaid(me, step.visit.id.as_deref(), &[MatchStatus::Done]).await?;
-    let (seconds, total) = (lasted(&visit), price(&visit, &channel, step.extras)?);
+    let seconds = charged_seconds(&visit, &channel);
+    let total = price(&visit, &channel, step.extras)?;
     let salt = random_id().map_err(|error| from_sdk(&error))?;
     // The patient is shown this; the ledger has its hash and the sums.
     let document = json!({
@@ -76,6 +77,9 @@ pub(super) async fn invoice(me: &Acting, step: Extras) -> Outcome<()> {
     let invoice = Invoice { hash, meter_seconds, extras: step.extras, total };
     me.change(async |person| person.invoice_channel(&channel.id, &invoice).await).await?;
     me.show("invoice", &json!({"document": document, "hash": invoice.hash}));
+    if seconds < lasted(&visit) {
+        me.note("the visit lasted longer than its deposit covers, so only the covered minutes are charged");
+    }
     Ok(())
 }
 
@@ -180,9 +184,20 @@ fn lasted(visit: &Match) -> i64 {
     visit.stopped.zip(visit.started).map_or(0, |(stopped, started)| stopped - started).max(1)
 }
 
-/// What a visit costs: its begun minutes, and extras.
+/// The seconds that are charged. A visit that was stopped late costs no more than the whole minutes that its deposit covers.
+fn charged_seconds(visit: &Match, channel: &Channel) -> i64 {
+    lasted(visit).min(covered_seconds(channel.deposit_payer, channel.rate))
+}
+
+fn covered_seconds(deposit: Amount, rate: Amount) -> i64 {
+    // A free visit has no limit.
+    let minutes = deposit.0.checked_div(rate.0).unwrap_or(u128::MAX);
+    i64::try_from(minutes).unwrap_or(i64::MAX).saturating_mul(60)
+}
+
+/// What a visit costs: its charged minutes, and extras.
 fn price(visit: &Match, channel: &Channel, extras: Amount) -> Outcome<Amount> {
-    let time = channel.rate.times(minutes(lasted(visit)));
+    let time = channel.rate.times(minutes(charged_seconds(visit, channel)));
     let total = time.and_then(|time| time.plus(extras));
     total.ok_or_else(|| Failure::new(Code::Argument, "the sum is too large"))
 }
@@ -218,4 +233,16 @@ fn pays_for(channel: &Channel, visit: &Match) -> bool {
 /// Begun minutes.
 fn minutes(seconds: i64) -> u64 {
     u64::try_from(seconds).unwrap_or_default().div_ceil(60)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_deposit_covers_whole_minutes() {
+        let covered = |deposit, rate| covered_seconds(Amount(deposit), Amount(rate));
+        assert_eq!([covered(1_800, 60), covered(1_859, 60), covered(0, 60)], [1_800, 1_800, 0]);
+        assert_eq!([covered(0, 0), covered(u128::MAX, 1)], [i64::MAX; 2]);
+    }
 }
