@@ -261,7 +261,7 @@ async fn collect(me: &Acting, thing: Thing) -> Outcome<()> {
     let study = which(me, &thing, StudyStatus::Approved).await?;
     let given = me.ask(async |person| person.collect(&study.id).await).await?;
     let columns = [("RECORD", "/record"), ("OF", "/patient"), ("WHEN", "/at")];
-    me.list("contributions", &given, columns, "no patient has contributed to this study yet");
+    me.list("contributions", &given, columns, "this study has no contributions");
     me.note("`carecord record open --purpose HRESCH RECORD` opens one");
     Ok(())
 }

@@ -28,7 +28,7 @@ pub(super) async fn rotate(me: &Acting, _: Nothing) -> Outcome<()> {
     let next = Wallet::next(&me.user)?;
     back_up_new_keys(me.session.dir(), me.output).await?;
     if Wallet::open(&me.user)?.has(&next) {
-        me.note("an exchange that was interrupted is brought to its end; for a further key, run this again");
+        me.note("finishing an interrupted rotation; to get another key afterwards, run this again");
     }
     let places = me.everywhere().await?;
     for there in &places {
@@ -37,7 +37,7 @@ pub(super) async fn rotate(me: &Acting, _: Nothing) -> Outcome<()> {
     exchange(me, &places, &next).await?;
     request_backup(me)?;
     me.show("key", &me.session.person(&me.user, &me.channel)?.kid());
-    me.note("this is your new key. Who has let you read their records runs `carecord key rewrap` before you exchange it again");
+    me.note("this is your new key. Before you rotate it again, everybody who shares records with you must run `carecord key rewrap`");
     Ok(())
 }
 
