@@ -44,7 +44,7 @@ async function twoAccounts(t) {
   const hepatitis = (await retired.records()).find(({ text }) => text.includes("Hepatitis C"));
   return { survivor, retired, merge, hepatitis };
 }
-const MERGED = [...ALL, "Observation/y", "Patient/2"].sort();
+const MERGED = [...ALL, "Observation/y", "Observation/z", "Patient/2"].sort();
 
 test("a wrong match is withdrawn, and the right chart follows in new records that a lost journal finds again", async (t) => {
   const { name, person, server, sync, names, records } = await sceneOn(net, t);
@@ -112,13 +112,13 @@ test("a merge of two accounts' patients gives the survivor both charts, if the o
   const { survivor, retired, merge } = await twoAccounts(t);
   merge();
   await survivor.sync();
-  assert.deepEqual([await survivor.names(), await retired.names()], [[...MERGED, "Observation/z"].sort(), []]);
+  assert.deepEqual([await survivor.names(), await retired.names()], [MERGED, []]);
 });
 
 for (const isJournalLost of [false, true])
   test(`a merge shows nothing that the other account has hidden${isJournalLost ? ", with a lost journal" : ""}`, async (t) => {
     const { survivor, retired, merge, hepatitis } = await twoAccounts(t);
-    await retired.person.records.hide(hepatitis.id);
+    await retired.person.records.hide(hepatitis);
     merge();
     const [journal] = globSync(`${net.dir}/**/${survivor.name}/sync.json`);
     if (isJournalLost) rmSync(journal.replace("/sync.json", ""), { recursive: true });
@@ -130,5 +130,11 @@ for (const isJournalLost of [false, true])
     await link(retired, survivor);
     await survivor.sync();
     await net.run("record", "list", "--as", survivor.name);
-    assert.deepEqual([[...new Set(await survivor.names())], await survivor.missing()], [MERGED, []]);
+    assert.deepEqual([await survivor.names(), await survivor.missing()], [MERGED, []]);
+    // Only the hidden record, which the link has brought along, has the result.
+    const holding = (await survivor.records()).filter(({ text }) => text.includes("Hepatitis C"));
+    assert.deepEqual(
+      holding.map(({ id }) => id),
+      [hepatitis.id],
+    );
   });

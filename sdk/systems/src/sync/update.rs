@@ -199,7 +199,10 @@ impl Update<'_> {
         }
         let former = if is_gone { &[] } else { self.former };
         self.writer.follow_links((self.person, page), former, known).await?;
-        self.writer.recover_links((self.person, page), known).await
+        let patients = known.patients.iter().filter(|_| !is_gone);
+        let mut merged = BTreeSet::from_iter(patients.flat_map(|id| people.accounts_of(id)));
+        merged.remove(self.person);
+        self.writer.recover_links((self.person, page), known, &merged).await
     }
 
     /// Leaves the records as they are, and tells their readers that they may be out of date.

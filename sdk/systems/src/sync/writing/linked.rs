@@ -41,15 +41,20 @@ impl Writer {
         Ok(())
     }
 
-    /// Adds the duplicates' records that the journal has lost. Only a common visit shows that they are of the same chart.
+    /// Adds the duplicates' records that the journal has lost.
+    ///
+    /// They are of the same chart if they have a visit of it, or if the duplicate is among the `merged` accounts, to which the
+    /// chart's retired Patients are mapped.
     pub(in crate::sync) async fn recover_links(
         &self,
         (patient, page): (&Id, &mut Page),
         chart: &Known,
+        merged: &BTreeSet<Id>,
     ) -> Outcome<()> {
+        let unknown = merged - &page.origins();
         let visits = chart.names.iter().map(String::as_str).filter(|it| is_visit(it));
         let names = Vec::from_iter(visits.chain(KINDS).filter(|it| !page.parts.contains_key(*it)));
-        if !names.iter().any(|it| chart.names.contains(*it)) {
+        if unknown.is_empty() && !names.iter().any(|it| chart.names.contains(*it)) {
             return Ok(());
         }
         for duplicate in &self.duplicates(patient).await? {
@@ -70,7 +75,11 @@ impl Writer {
                     theirs.parts.insert(name.to_owned(), Written::default());
                 }
             }
-            if is_copy_of(&theirs, chart) {
+            if unknown.contains(duplicate) {
+                // With one part the duplicate becomes an origin, so that the records of its entries are looked for.
+                theirs.parts.insert("Patient".to_owned(), Written::default());
+            }
+            if unknown.contains(duplicate) || is_copy_of(&theirs, chart) {
                 self.adopt(page, duplicate, &theirs);
                 page.is_unverified = true;
             }
