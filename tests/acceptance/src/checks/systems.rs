@@ -20,7 +20,7 @@ use crate::{Check, Context, Finding, script};
 
 const SYNTHEA_PATIENTS: usize = 31;
 const MANY_PATIENTS: usize = 1_000;
-const UPGRADE_TESTS: usize = 4;
+const UPGRADE_TESTS: usize = 5;
 const UPGRADE_TIMEOUT: Duration = Duration::from_secs(900);
 
 pub(super) const CHECKS: &[Check] = &[
