@@ -7,10 +7,18 @@ import { fromFolder } from "../../sdk/javascript/src/node/index.js";
 import { network } from "../../sdk/javascript/test/network.js";
 import "./fake-browser.js";
 
+const { healthIn } = await import("../web/app/health/load.js");
 const { Session } = await import("../web/app/user.js");
 
 const net = await network("doctor-b");
 after(() => net.down());
+
+// A clinician's session keeps what it has opened for many minutes. That timer must not keep the process alive.
+const startTimer = globalThis.setTimeout;
+globalThis.setTimeout = (run, ms, ...rest) => {
+  const timer = startTimer(run, ms, ...rest);
+  return ms > 60_000 ? timer.unref() : timer;
+};
 
 async function sessionOf(name, role) {
   const person = await fromFolder(net.dir, name);
@@ -36,6 +44,6 @@ test("the patient and a clinician who may only read both recognise her earlier a
   await patient.learnAuthors(await patient.person.records.mine());
   assert.equal(patient.nameOf(earlier.id), "Your earlier account");
   const doctor = await sessionOf("doctor-b", "practitioner");
-  await doctor.learnAuthors(await doctor.person.records.ofPatients([patient.id], "TREAT"));
-  assert.equal(doctor.nameOf(earlier.id), "Earlier account of the patient");
+  const { records } = await healthIn(doctor, patient.id, await doctor.readableOf(patient.id));
+  assert.match(doctor.authorOf(records[0]), /Earlier account of the patient/);
 });

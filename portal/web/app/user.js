@@ -31,6 +31,8 @@ export class Session {
   #cards = new Map();
   /** The ids of people who are known to act for a patient. @type {Set<string>} */
   #carers = new Set();
+  /** The ids of staff whom the directory did not list, and who were asked about. @type {Set<string>} */
+  #unlisted = new Set();
   /** Each author and patient of whom the ledger has said whether they are one person. @type {Set<string>} */
   #checkedAuthors = new Set();
   /** The ids of accounts that were linked to this patient's, once one of them has been met. @type {string[]} */
@@ -126,16 +128,20 @@ export class Session {
   /** Finds out which of a chart's readers or authors are not staff. @param {string[]} ids without the chart's patient */
   async learnCarers(ids) {
     const unknown = [...new Set(ids)].filter(
-      (id) => !this.isCarer(id) && !this.directory.staff.some((it) => it.id === id),
+      (id) => !this.isCarer(id) && !this.#unlisted.has(id) && !this.directory.staff.some((it) => it.id === id),
     );
     const learn = async (/** @type {string} */ id) => {
-      if ((await this.contracts.identity.get(id)).role === "patient") this.#carers.add(id);
+      const { role } = await this.contracts.identity.get(id);
+      (role === "patient" ? this.#carers : this.#unlisted).add(id);
     };
     await Promise.allSettled(unknown.map(learn));
   }
 
-  /** Finds out which of the records' authors are carers, and which are earlier accounts of the patient. @param {Listed[]} records */
-  async learnAuthors(records) {
+  /**
+   * Finds out which of the records' authors are carers, and which are earlier accounts of the patient. A page needs it before `authorOf`.
+   * @param {Listed[]} records @param {import("./model.js").Purpose} purpose for which the caller may open them
+   */
+  async learnAuthors(records, purpose = this.purpose) {
     const byOthers = records.filter((record) => record.author !== record.owner);
     await this.learnCarers(byOthers.map((record) => record.author));
     /** One record of each author tells. @type {Map<string, Listed>} */
@@ -147,7 +153,7 @@ export class Session {
     }
     const learn = async (/** @type {[string, Listed]} */ [pair, { id, author, owner }]) => {
       const isByOwner = await this.person.forPatient(owner, (caller) =>
-        caller.contracts.records.isByOwner(id, 1, this.purpose),
+        caller.contracts.records.isByOwner(id, 1, purpose),
       );
       this.#checkedAuthors.add(pair);
       if (isByOwner && owner === this.id) this.#earlier.push(author);

@@ -188,6 +188,8 @@ async function healthFrom({ me, patient, purpose, records, contents }, chart) {
   const unstructured = clinical.filter((it) => isMediaFile(it) || notFhir.has(it.id));
   const overLimit = clinical.filter((it) => !isMediaFile(it) && !contents.has(it.id)).length;
   const health = { me, patient, purpose, chart, records, byId, contents, unstructured, overLimit };
+  // A patient's session looks up everybody whom the ledger's answers mention.
+  if (patient !== me.id) await me.learnAuthors(records, purpose);
   // A referral's letter always says "active". Its real state is on the ledger.
   if (chart.other.some((entry) => entry.type === "ServiceRequest"))
     await (await import("../requests/referral-entries.js")).applyReferralStates(health);

@@ -40,6 +40,7 @@ export async function page(me, id, how) {
   });
   /** @type {Listed[]} */
   const [record] = how === "emergency" ? [entry] : await me.withCards([entry]);
+  if (record.owner !== me.id) await me.learnAuthors([record], purpose);
   const changed = record.version > 1 ? (await me.contracts.records.history(id, purpose)).at(-1) : undefined;
   const isOwnRetracted = record.status !== "active" && record.owner === me.id;
   const marks = marksOf(record, isOwnRetracted ? await all(me.contracts.records.listMine) : []);
