@@ -7,7 +7,7 @@ import { readPrivate, updatePrivate } from "../private-store.js";
 import { hex, sha256 } from "../sdk.js";
 import { healthIn } from "./load.js";
 import { resultsOf } from "./topics.js";
-import { dateOf, gravityOf, headline, isRecent } from "./values.js";
+import { alertValue, dateOf, gravityOf, isRecent } from "./values.js";
 
 /** @import { Listed } from "../sdk.js" */
 /** @import { Session } from "../session.js" */
@@ -138,10 +138,7 @@ const isNew = (entry, now) => (Date.parse(dateOf(entry)) ? isRecent(entry, now) 
 /** @param {Entry} entry @returns {Arrival} */
 const arrivalOf = (entry) => ({
   name: entry.name.slice(0, 100),
-  value: headline(entry)
-    .join(" ")
-    .trim()
-    .replace(/^(.{80}).+/s, "$1…"),
+  value: alertValue(entry).replace(/^(.{80}).+/s, "$1…"),
   date: dateOf(entry),
   flag: entry.flag,
   rank: gravityOf(entry),

@@ -9,7 +9,7 @@ import { shownName } from "./names.js";
 import { patientWarnings, readingWarnings } from "./patient-warnings.js";
 import { plainRange, plainUnits, withoutRepeats } from "./plain.js";
 import { entryFinder, resultsOf } from "./topics.js";
-import { dateOf, headline, isRecent } from "./values.js";
+import { alertValue, dateOf, gravityOf, isRecent } from "./values.js";
 
 /** @import { Entry } from "./model.js" */
 /** @import { Health } from "./load.js" */
@@ -101,16 +101,15 @@ const advice = () =>
 /** For Home. A recent critical result stays there even after it was viewed. @param {Health} health */
 export function criticalNotice(health) {
   const { chart, me } = health;
-  const isCritical = (/** @type {Entry} */ it) => [it, ...(it.components ?? [])].some((part) => part.critical);
   const found = [...chart.results, ...chart.vitalSigns]
     .flatMap((it) => it.latest)
-    .filter((it) => isCritical(it) && isRecent(it, me.now()));
+    .filter((it) => gravityOf(it) > 1 && isRecent(it, me.now()));
   const line = (/** @type {Entry} */ it) =>
     h(
       "p",
       {},
       h("strong", {}, `${t("Critical result")}: `),
-      link("#/health/results", [shownName(it), ...headline(it)].join(" ").trim()),
+      link("#/health/results", `${shownName(it)} ${alertValue(it)}`.trim()),
     );
   const notices = [...readingNotices(health), ...(found.length ? [callout("danger", found.map(line), advice())] : [])];
   return notices.length > 0 && h("div", { class: "stack" }, notices);

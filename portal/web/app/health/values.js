@@ -83,13 +83,16 @@ const shown = (value, unit, isNumber) =>
   );
 
 /** @param {Component} part @param {boolean} [isExact] */
+const partName = (part, isExact) =>
+  part.hasOnlyCode && !isExact ? t("Value without a name") : withoutSemanticTags(part.name);
+
+/** @param {Component} part @param {boolean} [isExact] */
 function componentReading(part, isExact) {
   const [value, unit] = numberAndUnit(part, isExact);
-  const name = part.hasOnlyCode && !isExact ? t("Value without a name") : withoutSemanticTags(part.name);
   return h(
     "span",
     { class: "reading part" },
-    h("span", { class: "faint" }, `${name}: `),
+    h("span", { class: "faint" }, `${partName(part, isExact)}: `),
     shown(value, unit, part.quantity !== undefined),
     flagOf(part),
     rangeOf(part),
@@ -115,6 +118,15 @@ function rangeBar({ quantity, bounds: { low, high }, isAbnormal, critical }) {
     svg("rect", { class: "normal", x: `${left}%`, width: `${right - left}%`, y: 3, height: 6, rx: 3 }),
     svg("circle", { class: critical ? "danger" : isAbnormal ? "warn" : "", cx: `${at}%`, cy: 6, r: 5 }),
   );
+}
+
+/** The value in one line for an alert. It names each critical part that the headline does not show. @param {Entry} entry */
+export function alertValue(entry) {
+  const pair = pressuresOf(entry);
+  const critical = (entry.components ?? []).filter((part) => part.critical && !pair.includes(part));
+  const named = critical.map((part) => [`${partName(part)}:`, ...numberAndUnit(part)]);
+  const texts = [headline(entry), ...named].map((words) => words.join(" ").trim());
+  return texts.filter(Boolean).join(" · ");
 }
 
 /** 2 if a result or one of its parts is critical, 1 if it is abnormal, and otherwise 0. @param {Entry} entry */
