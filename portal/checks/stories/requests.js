@@ -133,7 +133,7 @@ async function leaving({ stage, eva, first, second, outsider, patient, colleague
   await (await colleague.go("#/inbox")).sees("Is the scan back?", `${first.login} can no longer read this chart.`);
   await (await patient.go("#/messages")).sees(`It is now with ${second.login}.`);
   await eva.person.consent.endAccess(second.id);
-  await (await patient.go("#/messages")).sees("Not delivered", "Nobody will receive this request.");
+  await (await patient.go("#/messages")).sees("No recipient", "Nobody has this request now");
   await patient.shot("requests");
   await patient.click("Is the scan back?");
   await patient.shot("request-undelivered");

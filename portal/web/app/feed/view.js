@@ -5,7 +5,7 @@ import { button } from "../forms.js";
 import { gapsIn } from "../health/notices.js";
 import { actions, buttonLink, callout, faint, icon, link, panel, rows } from "../parts.js";
 import { go } from "../shell.js";
-import { t } from "../texts.js";
+import { moment, t } from "../texts.js";
 import { markAsSeen } from "./index.js";
 import { rowsOf } from "./items.js";
 
@@ -19,6 +19,8 @@ const NEWS_AT_ONCE = 10;
 export function feedPanels(health, { tasks, news, unread, isComplete }) {
   const pages = unread.flatMap(({ name, href }, index) => [index > 0 && ", ", link(href, name)]);
   const markAll = () => markAsSeen(health.me, news).then(() => go());
+  // The page does not update itself, and may stay open for hours.
+  const checked = t("Last checked: {time}.", { time: moment(health.me.now()) });
   const parts = [
     unread.length > 0 && callout("warn", t("These could not be read in full, so news may be missing:"), " ", pages),
     tasks.length > 0 && panel({ icon: "bell", title: t("Needs your attention") }, rows(rowsOf(tasks), itemRow, "")),
@@ -28,7 +30,7 @@ export function feedPanels(health, { tasks, news, unread, isComplete }) {
         rows(rowsOf(news), itemRow, "", NEWS_AT_ONCE),
         actions(button(t("Mark all as seen"), markAll)),
       ),
-    isComplete && tasks.length + news.length === 0 && faint(nothingNew(health)),
+    isComplete && tasks.length + news.length === 0 && faint([nothingNew(health), " ", checked]),
     faint(link("#/account/notifications", t("Notifications by text message or in this browser"))),
   ];
   return h("div", { class: "feed stack" }, parts);

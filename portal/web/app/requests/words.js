@@ -43,7 +43,7 @@ const LABELS = {
 /** @param {Task} task */
 export function labelOf(task) {
   const { kind, stage, cause, holders } = task;
-  if (kind !== "referral" && isOpen(task) && !holders.length && cause !== "unchecked") return t("Not delivered");
+  if (kind !== "referral" && isOpen(task) && !holders.length && cause !== "unchecked") return t("No recipient");
   if (cause === "overdue") return t("Answer overdue");
   if (cause === "gone" || cause === "passed") return t("Passed to colleagues");
   return stage === "taken" && kind !== "referral" ? t("In progress") : LABELS[stage];
@@ -103,7 +103,7 @@ function openSentences(me, { stage, owner, cause, holders, due = 0, needsPatient
     passed: t("{name} passed it on.", values),
   };
   const sentences = [cause && causes[cause]];
-  if (!holders.length) sentences.push(t("Nobody will receive this request."));
+  if (!holders.length) sentences.push(t("Nobody has this request now, so it will not be answered."));
   else if (others.length) sentences.push(t("It is now with {names}.", { names }));
   else if (cause) sentences.push(t("No colleague at that hospital has access to the chart."));
   else if (stage === "taken") sentences.push(t("{name} took it up on {day}.", values));
