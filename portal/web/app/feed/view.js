@@ -20,7 +20,7 @@ export function feedPanels(health, { tasks, news, unread, isComplete }) {
   const pages = unread.flatMap(({ name, href }, index) => [index > 0 && ", ", link(href, name)]);
   const markAll = () => markAsSeen(health.me, news).then(() => go());
   // The page does not update itself, and may stay open for hours.
-  const checked = t("Last checked: {time}.", { time: moment(health.me.now()) });
+  const checked = t("Last checked: {moment}", { moment: moment(health.me.now()) });
   const parts = [
     unread.length > 0 && callout("warn", t("These could not be read in full, so news may be missing:"), " ", pages),
     tasks.length > 0 && panel({ icon: "bell", title: t("Needs your attention") }, rows(rowsOf(tasks), itemRow, "")),

@@ -7,7 +7,7 @@ import { t, writtenDay } from "../texts.js";
 import { shownTests } from "./pressures.js";
 import { seriesName, seriesRow } from "./series.js";
 import { resultsOf } from "./topics.js";
-import { dateOf } from "./values.js";
+import { dateOf, gravityOf } from "./values.js";
 
 /** @import { Chart, Entry, Series } from "./model.js" */
 /** @import { View } from "./entry.js" */
@@ -21,8 +21,7 @@ const BODY_SIZE =
   /^(8302-2|8306-3|8308-9|3137-7|29463-7|3141-9|39156-5|3140-1|8277-6|9843-4|8287-5|8289-1|59576-9|77606-2|8280-0)$|^(body )?(height|weight|length|mass index|surface)|^(bmi|bsa)\b|circumference|^körper(größe|gewicht)/i;
 
 /** @param {Series} series */
-export const isCritical = ({ latest }) =>
-  latest.some((it) => it.critical || it.components?.some((part) => part.critical));
+export const isCritical = ({ latest }) => latest.some((entry) => gravityOf(entry) > 1);
 
 /** What a patient has told somebody, such as whether they smoke. @param {Series} series */
 export const isAnswer = ({ latest }) => latest[0].isAnswer;
