@@ -115,10 +115,26 @@ test("a merge of two accounts' patients gives the survivor both charts, if the o
   assert.deepEqual([await survivor.names(), await retired.names()], [MERGED, []]);
 });
 
-for (const isJournalLost of [false, true])
-  test(`a merge shows nothing that the other account has hidden${isJournalLost ? ", with a lost journal" : ""}`, async (t) => {
+test("a merge goes ahead if nobody has the retired patient's Carecord id", async (t) => {
+  const { server, sync, names } = await sceneOn(net, t);
+  const link = [{ type: "replaced-by", other: { reference: "Patient/1" } }];
+  server.resources.push(patient("2", { id: "f".repeat(32) }, { link }), result("z", "2"));
+  server.resources[0].link = [{ type: "replaces", other: { reference: "Patient/2" } }];
+  await sync();
+  assert.deepEqual(await names(), [...ALL, "Observation/z", "Patient/2"].sort());
+});
+
+const CIRCUMSTANCES = [
+  { label: "" },
+  { label: ", with a lost journal", isJournalLost: true },
+  { label: ", without the right to write", isRightWithdrawn: true },
+  { label: ", with neither the journal nor the right to write", isJournalLost: true, isRightWithdrawn: true },
+];
+for (const { label, isJournalLost, isRightWithdrawn } of CIRCUMSTANCES)
+  test(`a merge shows nothing that the other account has hidden${label}`, async (t) => {
     const { survivor, retired, merge, hepatitis } = await twoAccounts(t);
     await retired.person.records.hide(hepatitis);
+    if (isRightWithdrawn) await retired.withdraw();
     merge();
     const [journal] = globSync(`${net.dir}/**/${survivor.name}/sync.json`);
     if (isJournalLost) rmSync(journal.replace("/sync.json", ""), { recursive: true });

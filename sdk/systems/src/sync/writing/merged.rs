@@ -4,6 +4,7 @@
 use carecord_client::error::Outcome;
 use carecord_health::error::ABSENT;
 use carecord_health::ids::Id;
+use carecord_sdk::health::calls::identity;
 
 use super::Writer;
 use crate::ledger;
@@ -26,7 +27,7 @@ impl Writer {
         }
         let Some(page) = page.filter(|page| !page.known.patients.is_empty()) else {
             // If the journal has lost the account, nothing tells which of its records are closed.
-            return self.has_been_copied(retired).await;
+            return self.may_have_been_copied(retired).await;
         };
         let mut records = Vec::new();
         for part in page.parts.keys().filter(|part| *part != notice::PART) {
@@ -35,11 +36,22 @@ impl Writer {
         Ok(!self.closed(retired, &records).await?.is_empty())
     }
 
-    /// Whether the ledger shows this writer a record with the account's Patient resource, which every copied chart has.
-    async fn has_been_copied(&self, account: &Id) -> Outcome<bool> {
+    /// Whether the ledger has a record with the account's Patient resource, which every copied chart has.
+    ///
+    /// The ledger does not answer for an account that does not let this writer write. It may have done so earlier, so only an id
+    /// that nobody has is known to have no copy.
+    async fn may_have_been_copied(&self, account: &Id) -> Outcome<bool> {
         let record = [self.id(account, "Patient")];
         match ledger(|| self.me.written(account, &record)).await {
             Ok(open) => Ok(!open.is_empty() || !self.closed(account, &record).await?.is_empty()),
+            Err(failure) if failure.is(ABSENT) => self.is_registered(account).await,
+            Err(failure) => Err(failure),
+        }
+    }
+
+    async fn is_registered(&self, account: &Id) -> Outcome<bool> {
+        match ledger(|| self.me.call(identity::get(account))).await {
+            Ok(_) => Ok(true),
             Err(failure) if failure.is(ABSENT) => Ok(false),
             Err(failure) => Err(failure),
         }
