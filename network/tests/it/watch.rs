@@ -6,6 +6,7 @@ use std::process::Command;
 use carecord::bringup::http_get;
 use carecord::session::Session;
 use carecord::state::{NetworkDir, NetworkFile};
+use carecord_monitoring::metrics::{FeedMetrics, Registry};
 use serde_json::Value;
 
 use crate::support::Running;
@@ -26,9 +27,13 @@ fn every_counter_that_an_alert_reads_is_there_before_its_first_event() {
     let network = Running::up("bench.toml");
     network.run("network down");
     network.run("network up --detach");
-    let metrics = String::from_iter(
+    let mut metrics = String::from_iter(
         file(&network).nodes.iter().map(|it| http_get(it, "/metrics").unwrap().1),
     );
+    // An HL7 v2 feed is no node, and has a registry of its own.
+    let feed = Registry::new();
+    FeedMetrics::new(&feed);
+    metrics.push_str(&String::from_utf8(feed.render()).unwrap());
     let counted = ["rate(", "increase("].iter().flat_map(|word| ALERTS.split(word).skip(1));
     // This network has no chaincode service and no portal. The check `supervised-restart` reads the portal's counter.
     let absent = ["chaincode_launch_failures", "carecord_portal_requests_total"];
