@@ -7,6 +7,7 @@
 
 mod pace;
 mod progress;
+mod quiet;
 mod transfer;
 mod work;
 
@@ -31,6 +32,7 @@ use crate::reader::LogReader;
 use crate::record::{EntryBody, HardState};
 use crate::restored::Restored;
 use pace::Pace;
+use quiet::Heartbeats;
 
 pub(crate) use work::Work;
 
@@ -56,6 +58,7 @@ pub(crate) struct Node {
     snapshots: Vec<(NodeId, u32)>,
     /// The followers that a heartbeat response has made this leader probe since the last tick.
     probed: BTreeSet<NodeId>,
+    heartbeats: Heartbeats,
 }
 
 impl Node {
@@ -94,6 +97,7 @@ impl Node {
             pace: Pace::new(options.election_tick),
             snapshots: Vec::new(),
             probed: BTreeSet::new(),
+            heartbeats: Heartbeats::default(),
         };
         node.draw_timeout();
         Ok(node)
@@ -192,6 +196,7 @@ impl Node {
             return Ok(());
         }
         let ticks = self.pace.ticks();
+        self.heartbeats.pass(ticks as usize);
         self.run(|raw| {
             for _ in 0..ticks {
                 raw.tick();
@@ -209,6 +214,7 @@ impl Node {
     pub(crate) fn step(&mut self, message: RaftMessage) -> Result<(), Fault> {
         let from = message.from;
         let Some(message) = convert::message_in(message) else { return Ok(()) };
+        self.heartbeats.note_answer(&message);
         if self.repeats_probe(&message) {
             return Ok(());
         }

@@ -9,6 +9,7 @@ mod hostile;
 mod membership;
 mod onboarding;
 mod ordering;
+mod quiet;
 mod readmission;
 mod transfer;
 mod world;

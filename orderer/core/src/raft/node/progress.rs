@@ -85,6 +85,7 @@ impl Node {
     }
 
     pub(crate) fn unreachable(&mut self, node: NodeId) -> Result<(), Fault> {
+        self.heartbeats.forget(node);
         self.run(|raw| {
             raw.report_unreachable(node);
             raw.report_snapshot(node, SnapshotStatus::Failure);

@@ -45,6 +45,7 @@ impl Node {
             raw.advance_append_async(ready);
         })?;
         self.written = written;
+        work.messages.retain(|message| self.is_worth_sending(message));
         if let Some(point) = &work.snapshot {
             self.installing = Some((work.number, point.index));
         }
