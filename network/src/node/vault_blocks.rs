@@ -31,11 +31,19 @@ struct CatchingUp(HashMap<String, JoinHandle<()>>);
 pub(super) async fn follow(peer: Arc<Peer>, vault: VaultService) {
     let (mut seen, mut catching_up) = (HashMap::new(), CatchingUp::default());
     let replicas_behind = VaultMetrics::replicas_behind(&peer.config().metrics.registry);
+    let mut last_states = None;
+    let mut behind = BTreeSet::new();
     loop {
         replicas_behind.set(i64::try_from(vault.replicas_behind()).unwrap_or(i64::MAX));
         let channels = peer.channels();
-        catching_up.start(&peer, &channels, &vault);
-        vault.defer_checks(catching_up.behind(&peer));
+        // Both steps read the list of home channels, which an idle peer must not do every second.
+        let states = Some(Vec::from_iter(channels.iter().map(|channel| state_of(channel))));
+        if states != last_states || !behind.is_empty() {
+            catching_up.start(&peer, &channels, &vault);
+            behind = catching_up.behind(&peer);
+            last_states = states;
+        }
+        vault.defer_checks(behind.clone());
         for channel in channels {
             let height = *channel.height().borrow();
             let from = seen.insert(channel.id().to_owned(), height);
@@ -48,6 +56,11 @@ pub(super) async fn follow(peer: Arc<Peer>, vault: VaultService) {
         }
         tokio::time::sleep(PAUSE).await;
     }
+}
+
+/// What decides whether a channel gets blocks: its name, its height, and whether the orderers refuse this peer.
+fn state_of(channel: &Channel) -> (String, u64, bool) {
+    (channel.id().to_owned(), *channel.height().borrow(), channel.is_shut_out())
 }
 
 impl CatchingUp {

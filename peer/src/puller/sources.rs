@@ -67,6 +67,13 @@ pub(super) async fn overtaken(peer: &Peer, channel: &Channel, source: &Orderer, 
             tell_shut_out(channel, false);
         }
         let orderers = peer.orderers().of_channel(&channel.bundle());
+        // An orderer with a leader is current, so one answer is enough. It is not the source's, which may be what is wrong.
+        let is_source = |orderer: &&Arc<Orderer>| orderer.node.address == source.node.address;
+        if let Some(other) = orderers.iter().find(|orderer| !is_source(orderer))
+            && height(peer, channel, other, Asked::WithLeader, NEAR_TIMEOUT).await == Some(next)
+        {
+            continue;
+        }
         let mut heights = FuturesUnordered::new();
         for orderer in &orderers {
             heights.push(height(peer, channel, orderer, Asked::Any, AHEAD_TIMEOUT));

@@ -7,7 +7,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use tokio::sync::watch;
-use tokio::time::{Instant, sleep, sleep_until, timeout, timeout_at};
+use tokio::time::{Instant, sleep_until, timeout, timeout_at};
 use tonic::{body::Body, codegen::http, transport::Channel};
 use tower::ServiceExt;
 
@@ -29,7 +29,8 @@ pub struct Presence {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum State {
-    Trusted,
+    /// With the time at which the last probe ended.
+    Trusted(Option<Instant>),
     Probed,
     Silent,
 }
@@ -39,7 +40,7 @@ enum State {
 impl Presence {
     /// Of a node that counts as there until a probe goes unanswered.
     pub fn new(connection: Channel) -> Self {
-        Self { connection, state: Arc::new(watch::Sender::new(State::Trusted)) }
+        Self { connection, state: Arc::new(watch::Sender::new(State::Trusted(None))) }
     }
 
     /// Whether the node has fallen silent and was not found again.
@@ -47,16 +48,26 @@ impl Presence {
         *self.state.borrow() == State::Silent
     }
 
-    /// Ends within about a second if the node is silent, or falls so. However many wait, one probe is under way.
+    /// Ends within about a second if the node is silent, or falls so. However many wait, they share the probes.
     pub async fn silence(&self) {
+        let mut heard = Instant::now();
         loop {
-            sleep(PATIENCE).await;
-            self.doubt();
-            let _ = self.state.subscribe().wait_for(|state| *state != State::Probed).await;
+            sleep_until(heard + PATIENCE).await;
+            if self.answered_since(heard).is_none() {
+                self.doubt();
+                let _ = self.state.subscribe().wait_for(|state| *state != State::Probed).await;
+            }
             if self.is_silent() {
                 return;
             }
+            heard = self.answered_since(heard).unwrap_or_else(Instant::now);
         }
+    }
+
+    /// When the last probe ended, if that was after `moment`.
+    fn answered_since(&self, moment: Instant) -> Option<Instant> {
+        let State::Trusted(answered) = *self.state.borrow() else { return None };
+        answered.filter(|answered| *answered > moment)
     }
 
     /// What `call` answers, unless the node stays silent for about two seconds: for who can do without it, and asks no other.
@@ -76,7 +87,7 @@ impl Presence {
     /// Has the node probed, unless that is under way: the next call may then know better than to wait for it.
     pub fn doubt(&self) {
         let is_first = self.state.send_if_modified(|state| {
-            let was_trusted = *state == State::Trusted;
+            let was_trusted = matches!(state, State::Trusted(_));
             *state = if was_trusted { State::Probed } else { *state };
             was_trusted
         });
@@ -103,7 +114,7 @@ async fn look_for(connection: Channel, state: Weak<watch::Sender<State>>) {
             sleep_until(next).await;
         }
     }
-    tell(State::Trusted);
+    tell(State::Trusted(Some(Instant::now())));
 }
 
 async fn answers(connection: Channel) -> bool {
