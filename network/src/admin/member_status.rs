@@ -63,6 +63,21 @@ pub(crate) async fn height(session: &Session, node: &NodeEntry, channel: &str) -
     tokio::time::timeout(READ, chain::height(session, node, channel)).await.ok()?.ok()
 }
 
+/// Like [`height`], but an orderer must also vote and have a leader.
+pub(crate) async fn serving_height(
+    session: &Session,
+    node: &NodeEntry,
+    channel: &str,
+) -> Option<u64> {
+    if node.role != "orderer" {
+        return height(session, node, channel).await;
+    }
+    tokio::time::timeout(READ, chain::height_with_leader(session, node, channel))
+        .await
+        .ok()?
+        .ok()?
+}
+
 /// Whether `node` answers that it does not serve `channel`. A node that is only slow does not lack it.
 pub(crate) async fn lacks(session: &Session, node: &NodeEntry, channel: &str) -> bool {
     let height = tokio::time::timeout(READ, Box::pin(chain::height(session, node, channel))).await;
@@ -78,8 +93,7 @@ pub(crate) async fn voting<'a>(
     let orderers = nodes(session, channel).into_iter().filter(|node| node.role == "orderer");
     let asked = orderers.map(async |node| {
         probe(session, node).await.ok()?;
-        let answer = tokio::time::timeout(READ, chain::has_leader(session, node, &channel.name));
-        answer.await.ok()?.ok()?.then_some(node)
+        serving_height(session, node, &channel.name).await.map(|_| node)
     });
     join_all(asked).await.into_iter().flatten().collect()
 }

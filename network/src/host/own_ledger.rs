@@ -1,7 +1,7 @@
 //! What a peer reads from the health chaincode's state in its own ledgers, without a transaction.
 
 use carecord_health::homes::Home;
-use carecord_health::{NAME, home};
+use carecord_health::{NAME, access, home};
 use carecord_peer::{Channel, Peer};
 
 /// Stands for a transaction id in simulations that only read.
@@ -11,6 +11,14 @@ pub(crate) const READER: &str = "reader";
 pub(crate) fn stored(channel: &Channel, key: &str) -> Option<Vec<u8>> {
     let mut state = channel.ledger().simulator(READER).ok()?;
     Some(state.get(NAME, key).ok()??.to_vec())
+}
+
+/// `None` if the state cannot be read.
+pub(crate) fn has_records(channel: &Channel) -> Option<bool> {
+    let mut state = channel.ledger().simulator(READER).ok()?;
+    let (start, end) = access::record_keys(None);
+    let range = state.range(NAME, &start, &end).ok()?;
+    Some(state.next(range).ok()?.is_some())
 }
 
 /// Whether this peer's organisation was removed from a channel, or replaced as its witness. It gets no more blocks there.

@@ -13,6 +13,7 @@ mod clock;
 mod probe;
 mod results;
 mod schedule;
+mod turns;
 pub(crate) mod watch;
 
 use carecord_proto::carecord::vault::Shortage;

@@ -9,7 +9,9 @@ mod show;
 mod tip;
 
 pub use export::{Export, export, read_export};
-pub use fetch::{Range, block, has_leader, headers_as, private, stream, stream_as};
+pub use fetch::{
+    Range, block, has_leader, headers_as, height_with_leader, private, stream, stream_as,
+};
 pub use show::{BlockSummary, TransactionSummary, summary, transaction_summary};
 pub use tip::{Tip, height, settle, time_of, tip};
 pub(crate) use tip::{connect_to_settle, prompt_height};

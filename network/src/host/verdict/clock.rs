@@ -1,6 +1,6 @@
 //! How far this host's clock is from the other members' clocks.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use futures::future::join_all;
 
@@ -8,8 +8,14 @@ use crate::admin::member_status;
 use crate::session::Session;
 
 /// By how many seconds this host's clock is ahead. `None` if no other organisation's host answers.
-pub(super) async fn offset_seconds(session: &Session, own: Option<&str>) -> Option<f64> {
-    let nodes = session.file().others.nodes.iter();
+///
+/// The nodes named in `skipped` are not asked.
+pub(super) async fn offset_seconds(
+    session: &Session,
+    own: Option<&str>,
+    skipped: &BTreeSet<String>,
+) -> Option<f64> {
+    let nodes = session.file().others.nodes.iter().filter(|node| !skipped.contains(&node.name));
     let others = nodes.filter(|node| node.role != "ca" && Some(node.organisation.as_str()) != own);
     let asking = others.map(async |node| {
         let ahead_ms = member_status::probe(session, node).await.ok()?.clock_ahead_ms?;

@@ -1,8 +1,9 @@
 //! Finds out which nodes serve each channel that has records.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use carecord_comm::Introduction;
 use carecord_health::access::CLOCK_SKEW;
 use carecord_health::home;
 use carecord_proto::carecord::vault::CustodianResponse;
@@ -25,23 +26,41 @@ const LAG_MAX: u64 = 100;
 const PROGRESS_TIMEOUT: Duration = Duration::from_secs(5);
 const VAULT_TIMEOUT: Duration = Duration::from_secs(3);
 
+/// What the nodes that answer say of themselves, by name.
+type Answering<'a> = BTreeMap<&'a str, Introduction>;
+
+/// Asks every node of every channel that has records.
 pub(super) async fn channels(session: &Session) -> Vec<Channel> {
-    let file = session.file();
+    survey(session, &judged(session.file()), &BTreeSet::new()).await
+}
+
+/// The channels that have records, or could have.
+pub(super) fn judged(file: &NetworkFile) -> Vec<&ChannelEntry> {
     let is_judged = |entry: &&ChannelEntry| has_records(file, entry) && !is_abandoned(file, entry);
-    let entries = Vec::from_iter(file.channels.iter().filter(is_judged));
-    let heights = futures::stream::iter(&entries)
-        .map(|it| join(current_nodes(session, it), member_status::voting(session, it)))
+    file.channels.iter().filter(is_judged).collect()
+}
+
+/// Asks the nodes of these channels. The peers named in `skipped` are not asked, and count as serving.
+pub(super) async fn survey(
+    session: &Session,
+    entries: &[&ChannelEntry],
+    skipped: &BTreeSet<String>,
+) -> Vec<Channel> {
+    let file = session.file();
+    let answering = &answering(session, entries, skipped).await;
+    let current = futures::stream::iter(entries)
+        .map(|entry| current_nodes(session, entry, answering))
         .buffered(CHANNELS_AT_ONCE);
-    let (heights, vaults) =
-        futures::join!(heights.collect::<Vec<_>>(), serving_vaults(session, &entries));
-    let found = entries.iter().zip(heights).map(|(entry, (current, voting))| {
-        let is_ready = |node: &NodeEntry| match node.role == "orderer" {
-            true => voting.contains(&node),
-            false => vaults.contains_key(node.name.as_str()),
+    let (current, vaults) =
+        join(current.collect::<Vec<_>>(), serving_vaults(session, entries, answering)).await;
+    let found = entries.iter().zip(current).map(|(entry, current)| {
+        let serves = |node: &NodeEntry| {
+            let is_ready = node.role == "orderer" || vaults.contains_key(node.name.as_str());
+            skipped.contains(&node.name) || current.contains(&node) && is_ready
         };
-        let node = |it: &NodeEntry| Node {
-            write_obstacle: vaults.get(it.name.as_str()).and_then(write_obstacle),
-            ..described(file, it, current.contains(&it) && is_ready(it))
+        let node = |node: &NodeEntry| Node {
+            write_obstacle: vaults.get(node.name.as_str()).and_then(write_obstacle),
+            ..described(file, node, serves(node))
         };
         let shortage =
             |it: &NodeEntry| vaults.get(it.name.as_str())?.shortages.get(&entry.name).copied();
@@ -66,9 +85,37 @@ pub(super) async fn channels(session: &Session) -> Vec<Channel> {
     found
 }
 
-/// The nodes that have the channel's newest block, or are seen to be getting it.
-async fn current_nodes<'a>(session: &'a Session, channel: &'a ChannelEntry) -> Vec<&'a NodeEntry> {
-    let heights = member_status::heights(session, channel).await;
+/// Probes each node once, however many of the channels it has.
+async fn answering<'a>(
+    session: &'a Session,
+    channels: &[&'a ChannelEntry],
+    skipped: &BTreeSet<String>,
+) -> Answering<'a> {
+    let mut nodes = BTreeMap::new();
+    for channel in channels {
+        for node in member_status::nodes(session, channel) {
+            nodes.insert(node.name.as_str(), node);
+        }
+    }
+    nodes.retain(|name, _| !skipped.contains(*name));
+    let asking = nodes
+        .into_iter()
+        .map(async |(name, node)| Some((name, member_status::probe(session, node).await.ok()?)));
+    join_all(asking).await.into_iter().flatten().collect()
+}
+
+/// The nodes that have the channel's newest block, or are seen to be getting it. An orderer must also have a leader.
+async fn current_nodes<'a>(
+    session: &'a Session,
+    channel: &'a ChannelEntry,
+    answering: &Answering<'_>,
+) -> Vec<&'a NodeEntry> {
+    let mut nodes = member_status::nodes(session, channel);
+    nodes.retain(|node| answering.contains_key(node.name.as_str()));
+    let asking = nodes.into_iter().map(async |node| {
+        Some((node, member_status::serving_height(session, node, &channel.name).await?))
+    });
+    let heights = Vec::from_iter(join_all(asking).await.into_iter().flatten());
     let highest = heights.iter().map(|(_, height)| *height).max().unwrap_or(0);
     let judging = heights.into_iter().map(async |(node, height)| {
         let advances = until(Deadline::NEVER, || async {
@@ -95,7 +142,7 @@ fn has_records(file: &NetworkFile, channel: &ChannelEntry) -> bool {
     is_member && (home::or_circle_parent(&channel.name).is_some() || is_deployed())
 }
 
-fn hospital(file: &NetworkFile, channel: &ChannelEntry) -> Option<String> {
+pub(super) fn hospital(file: &NetworkFile, channel: &ChannelEntry) -> Option<String> {
     let main = home::parent(&channel.name)?;
     let owns = |name: &&String| {
         file.organisation(name).is_ok_and(|it| home::name(main, &it.msp_id) == channel.name)
@@ -122,6 +169,7 @@ fn described(file: &NetworkFile, node: &NodeEntry, serves: bool) -> Node {
 async fn serving_vaults<'a>(
     session: &'a Session,
     channels: &[&'a ChannelEntry],
+    answering: &Answering<'_>,
 ) -> BTreeMap<&'a str, CustodianResponse> {
     let mut peers =
         Vec::from_iter(channels.iter().flat_map(|channel| {
@@ -130,17 +178,16 @@ async fn serving_vaults<'a>(
     peers.sort_by_key(|(peer, _)| &peer.name);
     peers.dedup_by_key(|(peer, _)| &peer.name);
     let asking = peers.into_iter().map(async |(peer, channel)| {
+        // Such a vault releases no key to a client with this host's clock.
+        let clock_ahead_ms = answering.get(peer.name.as_str())?.clock_ahead_ms;
+        if clock_ahead_ms.is_some_and(|ahead| ahead < -CLOCK_SKEW * 1_000) {
+            return None;
+        }
         let reader = session.file().reader(&peer.organisation).ok()?;
         let at =
             PeerAt { channel: session.connect(peer, reader).ok()?, address: peer.address.clone() };
         let vault = Vault::new(&at, &peer.msp_id, &channel.name, session.signer(reader).ok()?);
-        let status = tokio::time::timeout(VAULT_TIMEOUT, Box::pin(vault.status()));
-        let (status, introduction) = join(status, member_status::probe(session, peer)).await;
-        // Such a vault releases no key to a client with this host's clock.
-        let clock_ahead_ms = introduction.ok().and_then(|found| found.clock_ahead_ms);
-        if clock_ahead_ms.is_some_and(|ahead| ahead < -CLOCK_SKEW * 1_000) {
-            return None;
-        }
+        let status = tokio::time::timeout(VAULT_TIMEOUT, Box::pin(vault.status())).await;
         Some((peer.name.as_str(), status.ok()?.ok()?))
     });
     futures::future::join_all(asking).await.into_iter().flatten().collect()

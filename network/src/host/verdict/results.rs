@@ -11,6 +11,7 @@ use carecord_sdk::{Deadlines, Gateway};
 use tokio::runtime::Handle;
 
 use super::schedule::{Evidence, Schedule};
+use crate::host::own_ledger;
 
 /// Every release has this function, on every kind of channel, and it is open to administrators.
 const FUNCTION: &str = "identity:Orgs";
@@ -56,6 +57,12 @@ impl OwnPeer {
         let channel = self.peer.upgrade().and_then(|peer| peer.channel(channel));
         let results = channel.map(|channel| channel.results()).unwrap_or_default();
         Evidence { last_commit: results.last_commit, doubted_since: results.unanswered_since }
+    }
+
+    /// Whether the peer's ledger shows that a channel has no record.
+    pub(super) fn has_no_records(&self, channel: &str) -> bool {
+        let channel = self.peer.upgrade().and_then(|peer| peer.channel(channel));
+        channel.is_some_and(|channel| own_ledger::has_records(&channel) == Some(false))
     }
 
     fn height(&self, channel: &str) -> Option<u64> {

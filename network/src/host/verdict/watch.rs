@@ -5,6 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use carecord_health::home;
 use carecord_monitoring::Registry;
 use carecord_monitoring::metrics::AvailabilityMetrics;
 use carecord_peer::Peer;
@@ -13,12 +14,14 @@ use futures::StreamExt;
 
 use super::availability::{Availability, Channel};
 use super::results::{Observer, OwnPeer, STEPS};
+use super::turns::Turns;
 use super::{clock, finish_restore, probe};
 use crate::base::background::spawn;
 use crate::base::background::{directory_of, in_session};
 use crate::base::node_config::NodeConfig;
 use crate::host::backup::unfinished;
 use crate::session::Session;
+use crate::state::{ChannelEntry, NetworkFile};
 
 const PAUSE: Duration = Duration::from_secs(10);
 /// A new outage is confirmed after this time, because clients wait out the election of a leader.
@@ -33,6 +36,9 @@ struct Exporter {
     node: String,
     own_peer: OwnPeer,
     observers: BTreeMap<String, Observer>,
+    turns: Turns,
+    /// The peers that the last round did not ask.
+    skipped: BTreeSet<String>,
     exported: BTreeSet<String>,
     unavailable: BTreeSet<String>,
 }
@@ -54,6 +60,8 @@ pub(crate) fn start(
             runtime: tokio::runtime::Handle::current(),
         },
         observers: BTreeMap::new(),
+        turns: Turns::default(),
+        skipped: BTreeSet::new(),
         exported: BTreeSet::new(),
         unavailable: BTreeSet::new(),
     };
@@ -84,7 +92,7 @@ impl Exporter {
             }
             self.export(&verdicts);
             if round == 1 {
-                self.export_clock(clock::offset_seconds(session, own).await);
+                self.export_clock(clock::offset_seconds(session, own, &self.skipped).await);
             }
             // Under systemd, or after a timeout, no command waits for the end of a restore.
             if unfinished::is_marked(session.dir())
@@ -106,7 +114,7 @@ impl Exporter {
         gateway: Option<&Gateway>,
         own: Option<&str>,
     ) -> Vec<Availability> {
-        let mut channels = probe::channels(session).await;
+        let mut channels = self.survey(session, own).await;
         channels.retain(|it| {
             it.is_used_by(own) && it.nodes.iter().any(|it| Some(it.organisation.as_str()) == own)
         });
@@ -118,6 +126,48 @@ impl Exporter {
             }
         }
         channels.iter().map(|channel| channel.judge(own)).collect()
+    }
+
+    /// Probes the channels that `own` uses, and the main channels, whose orderers those need.
+    async fn survey(&mut self, session: &Session, own: Option<&str>) -> Vec<Channel> {
+        let file = session.file();
+        let mut entries = probe::judged(file);
+        entries.retain(|entry| {
+            let is_used = |own: &str| {
+                entry.organisations.iter().any(|member| member == own)
+                    && probe::hospital(file, entry).is_none_or(|hospital| hospital == own)
+            };
+            home::or_circle_parent(&entry.name).is_none() || own.is_some_and(is_used)
+        });
+        self.skipped = self.turns.skipped(&self.distant_peers(file, &entries, own));
+        let channels = probe::survey(session, &entries, &self.skipped).await;
+
+        let mut serving = BTreeSet::from_iter(file.peers().map(|peer| peer.name.clone()));
+        for node in channels.iter().flat_map(|channel| &channel.nodes) {
+            if !node.serves || node.write_obstacle.is_some() {
+                serving.remove(&node.name);
+            }
+        }
+        self.turns.note(serving);
+        channels
+    }
+
+    /// The other members' peers that share with `own` only a main channel without records.
+    fn distant_peers(
+        &self,
+        file: &NetworkFile,
+        entries: &[&ChannelEntry],
+        own: Option<&str>,
+    ) -> BTreeSet<String> {
+        let mut near = BTreeSet::from_iter(own);
+        for entry in entries {
+            let is_main = home::or_circle_parent(&entry.name).is_none();
+            if !is_main || !self.own_peer.has_no_records(&entry.name) {
+                near.extend(entry.organisations.iter().map(String::as_str));
+            }
+        }
+        let distant = file.peers().filter(|peer| !near.contains(peer.organisation.as_str()));
+        distant.map(|peer| peer.name.clone()).collect()
     }
 
     /// Looks at the results of each channel. A probe would tell nothing new while nodes that it needs are down.

@@ -111,6 +111,15 @@ pub(super) async fn arrival(
 
 /// Whether an orderer votes on `channel` and has a leader. An orderer of 0.3.0 also says so while it only follows.
 pub async fn has_leader(session: &Session, node: &NodeEntry, channel: &str) -> Outcome<bool> {
+    Ok(height_with_leader(session, node, channel).await?.is_some())
+}
+
+/// An orderer's height, if [`has_leader`] holds for it.
+pub async fn height_with_leader(
+    session: &Session,
+    node: &NodeEntry,
+    channel: &str,
+) -> Outcome<Option<u64>> {
     let reader = session.file().reader(&node.organisation)?;
     let seek = seek(
         session.signer(reader)?.as_ref(),
@@ -122,9 +131,17 @@ pub async fn has_leader(session: &Session, node: &NodeEntry, channel: &str) -> O
         .max_decoding_message_size(MAX_MESSAGE_BYTES);
     let stream = client.deliver(requiring_leader(futures::stream::iter([seek]))).await;
     let stream = stream.map_err(|status| unreachable(node, &status))?.into_inner();
-    let is_success =
-        |answer| std::future::ready(matches!(answer, Ok(Answer::Status(Status::Success, _))));
-    Ok(answers_of(stream, of_orderer).any(is_success).await)
+    let mut answers = answers_of(stream, of_orderer);
+    let mut height = None;
+    while let Some(Ok(answer)) = answers.next().await {
+        match answer {
+            Answer::Block(block) => {
+                height = block.header.map(|header| header.number.saturating_add(1));
+            }
+            Answer::Status(status, _) => return Ok(height.filter(|_| status == Status::Success)),
+        }
+    }
+    Ok(None)
 }
 
 async fn read(
