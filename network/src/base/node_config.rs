@@ -84,8 +84,9 @@ pub struct NodeConfig {
     /// Genesis blocks of the channels that the node joins at startup, if it has not joined them yet.
     #[serde(default)]
     pub channels: Vec<PathBuf>,
-    /// Number of network worker threads. Heavy work has its own threads, so one is the most efficient. Default: `1`.
-    #[serde(default = "one")]
+    /// Number of threads that run TLS, proposal checks, quick contracts, small blocks and an orderer's admission. Default: `0`,
+    /// which means one for each core, up to 8. A machine with two cores gets one, because its nodes share them.
+    #[serde(default, skip_serializing_if = "is_zero")]
     pub threads: usize,
     /// Orderers only: seconds by which the clock is set back when TLS certificates are verified, like Fabric's
     /// `TLSHandshakeTimeShift`. Use it to recover a cluster whose certificates have all expired. Default: `0`.
@@ -261,7 +262,7 @@ impl NodeConfig {
             couchdb_bookmarks: false,
             handshake_time_shift_s: Default::default(),
             channels: Vec::new(),
-            threads: 1,
+            threads: 0,
             tls: TlsConfig {
                 certificate: PathBuf::new(),
                 key: PathBuf::new(),
@@ -284,12 +285,8 @@ impl NodeConfig {
     }
 }
 
-fn is_zero(seconds: &u64) -> bool {
-    *seconds == 0
-}
-
-fn one() -> usize {
-    1
+fn is_zero<T: Default + PartialEq>(number: &T) -> bool {
+    *number == T::default()
 }
 
 fn info() -> String {

@@ -25,6 +25,8 @@ use crate::host::catch_up::CatchUp;
 
 /// How long a thread for heavy work stays when there is none; each holds memory of its own.
 const IDLE_THREAD: Duration = Duration::from_secs(1);
+/// Most threads that a node takes by default. A host runs several nodes.
+const DEFAULT_THREADS_MAX: usize = 8;
 
 static RESTART: Notify = Notify::const_new();
 /// Set only if the node ends because of [`restart`], and not because of a signal.
@@ -90,10 +92,18 @@ pub(super) fn start_again() -> Failure {
     Failure::new(Code::NodeStopped, format!("cannot restart: {error}"))
 }
 
-/// One thread is the cheapest on few cores; what takes long runs on threads of its own in any case.
-fn runtime(threads: usize) -> std::io::Result<tokio::runtime::Runtime> {
+/// The threads of a node whose configuration names no number. With two cores, handing work over costs more than it gains.
+fn default_threads(cores: usize) -> usize {
+    if cores <= 2 { 1 } else { cores.min(DEFAULT_THREADS_MAX) }
+}
+
+fn runtime(configured: usize) -> std::io::Result<tokio::runtime::Runtime> {
+    let threads = match configured {
+        0 => default_threads(std::thread::available_parallelism().map_or(1, usize::from)),
+        number => number,
+    };
     let mut builder = match threads {
-        0 | 1 => tokio::runtime::Builder::new_current_thread(),
+        1 => tokio::runtime::Builder::new_current_thread(),
         _ => tokio::runtime::Builder::new_multi_thread(),
     };
     if threads > 1 {

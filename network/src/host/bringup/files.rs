@@ -106,7 +106,7 @@ fn node_config(
         },
         any_certificate_administers: false,
         channels: channels.map(|channel| dir.genesis(&channel.name)).collect(),
-        threads: 1,
+        threads: 0,
         handshake_time_shift_s: 0,
         tls: TlsConfig {
             certificate: folder.tls_certificate(),
