@@ -238,7 +238,8 @@ impl Store {
         let mut batch = WriteBatch::default();
         Self::note_kept(kept, &mut batch);
         batch.delete(claim.key());
-        self.write(batch)?;
+        // A claim that a power failure brings back is settled again by the next sweep.
+        self.write_lazily(batch)?;
         self.usage.lock().take(claim);
         Ok(())
     }

@@ -1,6 +1,7 @@
 //! Ciphertexts as files named by their content id; a file is there whole and durable, or not at all.
 //!
-//! Beside each lies its [`Tree`], so that every chunk is checked before it leaves the vault.
+//! Beside each lies its [`Tree`], so that every chunk is checked before it leaves the vault. A tree is not synced, because it is
+//! rebuilt from the ciphertext if it is missing or wrong.
 
 #[cfg(feature = "s3")]
 mod bucket;

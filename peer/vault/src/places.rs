@@ -21,6 +21,8 @@ pub(crate) struct Places {
     pub(crate) is_here: bool,
     /// Whether it is one of them while every organisation is reachable, so that it fetches a copy that it lacks.
     pub(crate) is_due_here: bool,
+    /// Whether it is the first of them.
+    pub(crate) is_first: bool,
     /// Whether this vault keeps it in any case: it is the home of the record, or one of the providers was removed.
     pub(crate) is_home: bool,
 }
@@ -68,9 +70,10 @@ impl Inner {
             }
         };
         let is_due_here = ordered.iter().take(wanted).any(|org| *org == own);
+        let is_first = ordered.first() == Some(&own);
         let vaults_of = |org: String| neighbours.iter().filter(move |one| one.msp_id == org);
         let others =
             ordered.into_iter().filter(|org| *org != own).flat_map(vaults_of).cloned().collect();
-        Places { others, wanted, is_here, is_due_here, is_home }
+        Places { others, wanted, is_here, is_due_here, is_first, is_home }
     }
 }

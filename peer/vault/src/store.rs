@@ -23,8 +23,8 @@
 //! | `m/` vault name | nothing: it is or was a replica of this vault | [`crate::replication`] |
 //! | `x/` channel, record, recipient or `*`, data key or `*` | version of a deletion, kept for replicas | [`crate::replication`] |
 //!
-//! Every part has a fixed alphabet without `/`, so no key can reach into another's range. Rows are small; every write is
-//! synced before it is confirmed.
+//! Every part has a fixed alphabet without `/`, so no key can reach into another's range. Rows are small. Every write is
+//! synced before it is confirmed, unless a power failure that undid it would lose nothing.
 
 use std::ops::ControlFlow;
 use std::path::Path;
@@ -150,6 +150,15 @@ impl Store {
         self.pulse.watch(|| self.db.write_synced(batch))?;
         self.journal.append(written);
         Ok(())
+    }
+
+    /// Writes rows that a power failure may undo, until the next synced write. The caller says why that loses nothing.
+    pub(crate) fn write_lazily(&self, batch: WriteBatch) -> Result<(), Error> {
+        // Replicas are sent only rows that are on disk.
+        if self.journal.is_enabled() || batch.is_empty() {
+            return self.write(batch);
+        }
+        Ok(self.db.write(batch)?)
     }
 
     /// Makes a synced write that changes no row.

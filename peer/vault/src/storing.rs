@@ -43,7 +43,7 @@ impl Inner {
         self.settle_pending(&channel_id, &record, &once.caller)?;
         // The record is committed, so its content counts against nobody any more.
         match access::current_content(&self.state(&channel_id), &record) {
-            Some(cid) => self.settle(&cid),
+            Some(cid) => self.settle_confirmed(&cid),
             None => Ok(()),
         }
     }

@@ -11,6 +11,7 @@ use tokio::time::Instant;
 use tonic::Status;
 
 use crate::claims::Claim;
+use crate::copies::Kept;
 use crate::limits::{REQUEST_WINDOW_SECONDS, RETRY_PAUSE, SWEEP_PAUSE, SWEEP_REST, SWEEP_REST_MAX};
 use crate::once::forget_requests;
 use crate::scheduler::{Alarm, Job, Next};
@@ -172,7 +173,24 @@ impl Inner {
 
     /// The content is named: it stays, and its copies are made.
     pub(crate) fn settle(&self, cid: &ContentId) -> Result<(), Error> {
-        let kept = self.store.settle(cid, |claim| is_named(self, claim))?;
+        self.settle_and_copy(cid, |_| true)
+    }
+
+    /// The same when an author confirms a version, which every holder hears at once. Only one of them makes the copies, or two
+    /// would send the same bytes. If that one is lost, the others fetch what they lack a few seconds after the block.
+    pub(crate) fn settle_confirmed(&self, cid: &ContentId) -> Result<(), Error> {
+        self.settle_and_copy(cid, |kept| {
+            self.places(kept).is_none_or(|places| places.is_first || places.is_home)
+        })
+    }
+
+    fn settle_and_copy(
+        &self,
+        cid: &ContentId,
+        is_copied_here: impl Fn(&Kept) -> bool,
+    ) -> Result<(), Error> {
+        let mut kept = self.store.settle(cid, |claim| is_named(self, claim))?;
+        kept.retain(is_copied_here);
         self.fresh.add(kept);
         self.tell_usage();
         Ok(())

@@ -60,7 +60,8 @@ impl Inner {
         let mut batch = WriteBatch::default();
         let mut writing = self.store.writing();
         writing.admit(&self.store, &once, self.now(), &mut batch)?;
-        self.store.write(batch)?;
+        // The row that notes the upload syncs this one too. Without such a row, a replay would find nothing to change.
+        self.store.write_lazily(batch)?;
         drop(writing);
         let request = signed.clone();
         Ok((incoming, Upload { claim, request, is_copy, is_from_peer, _room: room, _place: place }))

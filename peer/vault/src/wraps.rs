@@ -117,12 +117,26 @@ impl Store {
     ) -> Result<(), Error> {
         let mut batch = WriteBatch::default();
         let mut writing = self.writing();
+        let mut is_repeat = true;
         for storing in all {
+            is_repeat = is_repeat && self.has_all(channel, storing)?;
             let added = self.add_rows(channel, storing, may_replace, once.at, &mut batch)?;
             self.room_for(channel, storing.record, &added, limits)?;
         }
         writing.admit(self, once, now, &mut batch)?;
-        self.write(batch)
+        // An author confirms the wraps that were synced as pending. If that request is forgotten, a replay still changes no wrap,
+        // because a deletion would have synced it.
+        if is_repeat { self.write_lazily(batch) } else { self.write(batch) }
+    }
+
+    /// Whether exactly these wraps are stored.
+    fn has_all(&self, channel: &str, storing: &Storing<'_>) -> Result<bool, Error> {
+        for (data_key, recipient, wrap) in storing.wraps {
+            if self.get(channel, storing.record, data_key, recipient)?.as_ref() != Some(wrap) {
+                return Ok(false);
+            }
+        }
+        Ok(true)
     }
 
     /// Answers how many of the rows are new, for each data key. `at` is the time of the request.

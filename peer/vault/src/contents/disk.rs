@@ -1,4 +1,4 @@
-//! Files in a folder of the peer's disk, each synced before it has its name, and its folder after.
+//! Files in a folder of the peer's disk, in which each ciphertext is synced before it has its name, and its folder after.
 //!
 //! Not `object_store`'s own local files: those leave half-written ones beside the others after a crash, and do not sync what they
 //! delete, so that a receipt could say more than the disk.
@@ -69,6 +69,26 @@ impl Disk {
     fn path(&self, name: &str) -> PathBuf {
         self.root.path.join(name)
     }
+
+    fn begin(&self, name: &str) -> Result<Unnamed, Error> {
+        match self.root.pulse.writes() {
+            Writes::Recent => {}
+            Writes::Idle => self.root.pulse.watch(|| sync_folder(&self.root.path))?,
+            Writes::Stalled => {
+                return Err(Error::disk(&self.root.path)(io::ErrorKind::TimedOut.into()));
+            }
+        }
+        let mut random = [0; 16];
+        getrandom::fill(&mut random).map_err(|_| Error::Malformed("no randomness"))?;
+        let path = self.path(INCOMING).join(hex::encode(random));
+        // A directory that was emptied is filled again, but nothing is written to an empty mount point.
+        if inode(&self.root.path)? == self.root.inode {
+            // If this fails for another reason than that it exists, so does the next step.
+            let _ = fs::create_dir(self.path(INCOMING));
+        }
+        let file = File::create_new(&path).map_err(Error::disk(&path))?;
+        Ok(Unnamed { file, path, root: Arc::clone(&self.root), name: name.to_owned() })
+    }
 }
 
 // === impl Root ===
@@ -93,30 +113,13 @@ impl Files for Disk {
     }
 
     fn create(&self, name: &str, _: u64) -> Result<Box<dyn Draft>, Error> {
-        match self.root.pulse.writes() {
-            Writes::Recent => {}
-            Writes::Idle => self.root.pulse.watch(|| sync_folder(&self.root.path))?,
-            Writes::Stalled => {
-                return Err(Error::disk(&self.root.path)(io::ErrorKind::TimedOut.into()));
-            }
-        }
-        let mut random = [0; 16];
-        getrandom::fill(&mut random).map_err(|_| Error::Malformed("no randomness"))?;
-        let path = self.path(INCOMING).join(hex::encode(random));
-        // A directory that was emptied is filled again, but nothing is written to an empty mount point.
-        if inode(&self.root.path)? == self.root.inode {
-            // If this fails for another reason than that it exists, so does the next step.
-            let _ = fs::create_dir(self.path(INCOMING));
-        }
-        let file = File::create_new(&path).map_err(Error::disk(&path))?;
-        Ok(Box::new(Unnamed { file, path, root: Arc::clone(&self.root), name: name.to_owned() }))
+        Ok(Box::new(self.begin(name)?))
     }
 
     fn put(&self, name: &str, bytes: &[u8]) -> Result<(), Error> {
-        let mut file = self.create(name, bytes.len() as u64)?;
+        let mut file = self.begin(name)?;
         file.write(bytes)?;
-        file.sync()?;
-        file.place()
+        self.root.pulse.watch(|| file.rename()).map(drop)
     }
 
     fn open(&self, name: &str, part: Range<u64>) -> Result<Box<dyn Source>, Error> {
@@ -157,6 +160,16 @@ pub(crate) fn free_bytes(folder: &Path) -> Result<u64, Error> {
 
 // === impl Unnamed ===
 
+impl Unnamed {
+    /// Gives the file its name, and returns its path.
+    fn rename(&self) -> Result<PathBuf, Error> {
+        let place = self.root.path.join(&self.name);
+        self.root.make(folder_of(&place))?;
+        fs::rename(&self.path, &place).map_err(Error::disk(&place))?;
+        Ok(place)
+    }
+}
+
 impl Draft for Unnamed {
     fn write(&mut self, bytes: &[u8]) -> Result<(), Error> {
         self.file.write_all(bytes).map_err(Error::disk(&self.path))
@@ -167,13 +180,7 @@ impl Draft for Unnamed {
     }
 
     fn place(self: Box<Self>) -> Result<(), Error> {
-        let place = self.root.path.join(&self.name);
-        let folder = folder_of(&place);
-        self.root.pulse.watch(|| {
-            self.root.make(folder)?;
-            fs::rename(&self.path, &place).map_err(Error::disk(&place))?;
-            sync_folder(folder)
-        })
+        self.root.pulse.watch(|| sync_folder(folder_of(&self.rename()?)))
     }
 }
 

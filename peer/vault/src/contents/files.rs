@@ -15,7 +15,8 @@ pub(super) trait Files: Send + Sync {
     fn check(&self) -> Result<(), Error>;
     /// Begins a file of `size` bytes.
     fn create(&self, name: &str, size: u64) -> Result<Box<dyn Draft>, Error>;
-    /// Writes a small file at once, in place of one that is there.
+    /// Writes a small file at once, in place of one that is there. A power failure may lose or cut it, so it must be one that
+    /// can be rebuilt.
     fn put(&self, name: &str, bytes: &[u8]) -> Result<(), Error>;
     /// Reads a part, or less if the file ends before; [`Error::NoContent`] if there is no such file.
     fn open(&self, name: &str, part: Range<u64>) -> Result<Box<dyn Source>, Error>;
