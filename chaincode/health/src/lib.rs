@@ -41,6 +41,7 @@ pub mod ids;
 mod keepers;
 pub mod keys;
 pub mod links;
+pub mod lookup;
 pub mod merkle;
 pub mod model;
 pub mod motion;

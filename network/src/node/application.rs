@@ -41,13 +41,14 @@ impl Application for Health {
 
     fn is_checked_by_holders(&self, function: &[u8]) -> bool {
         // The first three look for a fact that no later block undoes. An outdated closure needs two holders that both lag, and is
-        // corrected by publishing again. The last only guards against a mistake.
+        // corrected by publishing again. `AcceptLink` only guards against a mistake. `Lookup` gives a hint that the channel checks.
         [
             "moves:Finish",
             "identity:ConfirmRecovery",
             "identity:ApplyReview",
             "office:PublishClosure",
             "telemetry:AcceptLink",
+            "homes:Lookup",
         ]
         .iter()
         .any(|name| function.ends_with(name.as_bytes()))

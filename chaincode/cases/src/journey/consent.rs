@@ -37,10 +37,15 @@ pub(super) fn give(play: &mut Play<'_>) -> Result<(), String> {
         .org()
         .free(&["tag"])
         .call("consent:Recipients", |c| args![c.id("patient"), json!([c.id("tag")])])?;
-    play.by("practitioner").org().free(&["tag"]).call("consent:CustodiansFor", |c| {
-        args![c.id("patient"), json!([c.id("tag")]), c.id("tag")]
-    })?;
-    for function in ["consent:RecipientsOf", "consent:Custodians", "consent:HasOwnRules"] {
+    for function in ["consent:CustodiansFor", "consent:AudienceFor"] {
+        play.by("practitioner")
+            .org()
+            .free(&["tag"])
+            .call(function, |c| args![c.id("patient"), json!([c.id("tag")]), c.id("tag")])?;
+    }
+    for function in
+        ["consent:RecipientsOf", "consent:Custodians", "consent:AudienceOf", "consent:HasOwnRules"]
+    {
         play.by("patient").call(function, |c| args![c.id("record")])?;
     }
     play.by("patient").denies().call("consent:MayMessage", |c| args![c.id("patient")])?;

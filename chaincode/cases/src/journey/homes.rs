@@ -36,6 +36,10 @@ pub(super) fn open(play: &mut Play<'_>) -> Result<(), String> {
     play.by("practitioner")
         .public(ROUTING)
         .call("homes:Find", |c| args!["record", "0123abcd", c.commitment()])?;
+    play.by("practitioner")
+        .public(ROUTING)
+        .free(&["resident", "record"])
+        .call("homes:Lookup", |c| args![c.id("resident"), c.id("record")])?;
     super::moves::begin_and_cancel(play)?;
     witnesses::replace(play)
 }

@@ -10,7 +10,8 @@ use crate::common_events::{
     CONSENT_REVOKED, CONSENT_UNLINKED, EMERGENCY_ACCESS, EMERGENCY_REVIEWED, REFERRAL_CHANGED,
 };
 use crate::consent::{
-    amend, downtime, emergency, ending, functions, groups, lists, referral, request, without_home,
+    amend, downtime, emergency, ending, functions, groups, key_audience, lists, referral, request,
+    without_home,
 };
 use crate::error::{
     ABSENT, DUPLICATE, EMERGENCY, GUARDIAN, LIMIT, ORG, PERSON, STATE, TAKEN, WIDER,
@@ -356,6 +357,22 @@ declare! {
 
     evaluate RecipientsOf(recordId) => lists::recipients_of {
         description: "lists the readers for whom the data key of one of the caller's records must be wrapped",
+        roles: [Patient, Practitioner, Auditor],
+        route: Object("record", at(0, "")),
+        audit: Query,
+        errors: [PERSON, ABSENT, LIMIT],
+    }
+
+    evaluate AudienceFor(patientId, tags, recordId) => key_audience::for_new_record {
+        description: "returns the answers of `Recipients` and `CustodiansFor` together",
+        roles: [Patient, Practitioner],
+        route: Patient(at(0, "")),
+        audit: Query,
+        errors: [DUPLICATE, PERSON, ABSENT, LIMIT, codes::VALUE],
+    }
+
+    evaluate AudienceOf(recordId) => key_audience::of_record {
+        description: "returns the answers of `RecipientsOf` and `Custodians` together",
         roles: [Patient, Practitioner, Auditor],
         route: Object("record", at(0, "")),
         audit: Query,

@@ -6,9 +6,10 @@ use super::Audit::{Query, Unlogged};
 use super::Reason::{NoChangeOfRights, NoPatient};
 use super::declare;
 use crate::common_events::SUBJECT_REGISTERED;
-use crate::error::{ABSENT, LIMIT, ORG, STATE, TAKEN};
+use crate::error::{ABSENT, LIMIT, ORG, PERSON, STATE, TAKEN};
 use crate::homes::route::Route::{Any, Main};
 use crate::homes::{notices, objects, registry, witnesses};
+use crate::lookup;
 
 declare! {
     contract homes: "hospitals' home channels, and the patients whose care is on them";
@@ -89,6 +90,16 @@ declare! {
         roles: Anyone,
         route: Any,
         audit: Query,
+    }
+
+    evaluate Lookup(patientId, recordId) => lookup::look_up {
+        description: "returns the caller's registration, the open home channels, a patient's channel, and a record's channel if this peer can tell. Name a record only to a peer of your own organisation",
+        roles: [
+            Patient, Practitioner, Insurer, Researcher, Auditor, Device, StorageProvider, Regulator,
+        ],
+        route: Main,
+        audit: Query,
+        errors: [PERSON],
     }
 
     evaluate Find(kind, prefix, digest) => objects::find {

@@ -156,7 +156,7 @@ async fn open(
     output: Output,
 ) -> Outcome<()> {
     let session = caller.open()?;
-    let places = Places::for_reading(caller, &session, output).await?;
+    let places = Places::for_opening(caller, &session, record, output).await?;
     let purpose = purpose.purpose(caller.role(&session)?)?;
     let id = places.id_of(record, purpose).await?;
     let person = &match patient {

@@ -3,9 +3,9 @@
 use std::path::PathBuf;
 
 use carecord_health::consent::decision::purposes_of;
+use carecord_health::ids::Id;
 use carecord_health::vocabulary::{Purpose, Role};
-use carecord_sdk::health::Person;
-use carecord_sdk::health::calls;
+use carecord_sdk::health::{Found, Person, calls};
 use carecord_sdk::{Contract, Network};
 use clap::Args;
 
@@ -141,15 +141,25 @@ impl Caller {
 
     /// The caller, who must be registered: else every later refusal would name another cause.
     pub async fn person(&self, session: &Session) -> Outcome<Person> {
+        Ok(self.look_up(session, None, None).await?.0)
+    }
+
+    /// The same, with what [`Person::look_up`] finds for somebody who is registered. The default patient is the caller.
+    pub(super) async fn look_up(
+        &self,
+        session: &Session,
+        patient: Option<&Id>,
+        record: Option<&Id>,
+    ) -> Outcome<(Person, Option<Found>)> {
         let user = self.user(session)?;
         session.prefer_current_peers(user, self.chain.channel(session)?).await?;
         let person = session.person(user, self.chain.channel(session)?)?;
-        let known = person.call(calls::identity::me()).await;
+        let known = person.look_up(patient.unwrap_or_else(|| person.id()), record).await;
         // Administrators have no registration. The command's own call then says which roles it is for.
         if known.as_ref().is_err_and(|error| error.is_refused(carecord_chaincode::codes::ROLE.id)) {
-            return Ok(person);
+            return Ok((person, None));
         }
-        known.map_err(|error| {
+        let found = known.map_err(|error| {
             let failure = from_sdk(&error);
             if !failure.shows(Symptom::Unregistered) {
                 return failure;
@@ -160,7 +170,7 @@ impl Caller {
                 "register the person first: `carecord identity register --dir {dir} {name}`"
             ))
         })?;
-        Ok(person)
+        Ok((person, Some(found)))
     }
 
     /// Like [`Caller::person`], but it also fails if a patient's hospital cannot serve their home channel.
@@ -190,7 +200,17 @@ impl Caller {
         session: &Session,
         warn: Option<Output>,
     ) -> Outcome<Partial<(String, Person)>> {
-        let (here, user) = (self.person(session).await?, self.user(session)?);
+        self.places_beside(self.person(session).await?, session, warn).await
+    }
+
+    /// The same for a caller who is already known on the channel.
+    pub(super) async fn places_beside(
+        &self,
+        here: Person,
+        session: &Session,
+        warn: Option<Output>,
+    ) -> Outcome<Partial<(String, Person)>> {
+        let user = self.user(session)?;
         let channel = here.channel_name().to_owned();
         let mut places = match warn {
             Some(output) => Partial::of(session.ask_circles(user, &channel).await, output)?,

@@ -23,7 +23,7 @@ export const FUNCTIONS = {
   },
   consent: {
     submit: "Grant Revoke EndAccess EndAccessFor RevokeInCircles Keep RevokeWithoutHome Amend Refer AcceptReferral EndReferral Request RequestOnce Approve Reject Link Unlink SetEmergency BreakGlass KeepDowntimeCopy EndDowntimeCopy ReportDowntimeReading ReviewBreakGlass",
-    evaluate: "Check Explain MayMessage GetReferral ListReferrals ListRequests ListLinks ListDowntimeCopies GetEmergency AwaitingReview Custodians EmergencyUses Overdue Recipients CustodiansFor RecipientsOf HasOwnRules ListMine ListForMe",
+    evaluate: "Check Explain MayMessage GetReferral ListReferrals ListRequests ListLinks ListDowntimeCopies GetEmergency AwaitingReview Custodians EmergencyUses Overdue Recipients CustodiansFor RecipientsOf AudienceFor AudienceOf HasOwnRules ListMine ListForMe",
   },
   governance: {
     submit: "SetRetentionPolicy SetSeat SetRevision StartCampaign AttestGoal ClaimReward EndCampaign",
@@ -31,7 +31,7 @@ export const FUNCTIONS = {
   },
   homes: {
     submit: "Agree RegisterPatient ReplaceWitness FinishReplacement Post",
-    evaluate: "Notices Residents ListAll List ChannelOf Find",
+    evaluate: "Notices Residents ListAll List ChannelOf Lookup Find",
   },
   identity: {
     submit: "RegisterOrg RegisterPatient RegisterPractitioner RegisterMember Suspend Reinstate UpsertProfile RegisterKey RotateKey ReplaceKey RevokeKey NameEmergency ApproveEmergency NameDowntimeReader ApproveDowntimeReader EndEmergency ApplyReview RegisterCustodian AddGuardian ApproveGuardian AcceptGuardian EndGuardian ProveGuardianship ActFor SetRecovery StartRecovery VoteRecovery ApproveRecovery VetoRecovery ConfirmRecovery FinishRecovery AttestProvider DisputeAttestation AskVerification SettleVerification SetContact ConfirmPatient UnconfirmPatient RecordSignOuts",
@@ -91,10 +91,10 @@ export const ROUTES = [
   { route: {"bookmark":0,"by":"all"}, names: "approvals:List audit:ListMyActs audit:ListMandates consent:ListReferrals consent:AwaitingReview consent:ListForMe records:ListWritable telemetry:ListOpenAlerts" },
   { route: {"by":"own"}, names: "approvals:ListMine approvals:ContestGuardian audit:ListMine audit:ListMineLatest audit:ListActions audit:Mandate audit:EndMandate consent:Grant consent:Revoke consent:Explain consent:EndAccess consent:Keep consent:RevokeWithoutHome consent:Amend consent:Approve consent:Reject consent:ListRequests consent:Link consent:Unlink consent:ListLinks consent:SetEmergency consent:ListDowntimeCopies consent:ListMine governance:Permissions identity:SetRecovery identity:VetoRecovery links:Share links:Revoke links:Mine records:Hide records:Unhide records:OpenMine records:OpenMineToPass records:ListMine records:ListClosedTo records:Kept records:GrantWrite records:RevokeWrite records:StartScreening records:StopScreening records:ReleaseScreened records:ListUnscreened records:EraseMany research:Accept research:Decline research:Withdraw telemetry:LinkDevice telemetry:ListLinks" },
   { route: {"argument":1,"by":"patient"}, names: "approvals:Get approvals:Sign approvals:Cancel approvals:Object" },
-  { route: {"argument":0,"by":"patient"}, names: "approvals:LiftBlock consent:MayMessage consent:EndAccessFor consent:KeepDowntimeCopy consent:EndDowntimeCopy consent:Recipients consent:CustodiansFor identity:ApproveGuardian identity:AcceptGuardian identity:EndGuardian identity:Guardians identity:StartRecovery identity:VoteRecovery identity:ApproveRecovery identity:GetRecovery identity:ConfirmPatient identity:UnconfirmPatient office:Log office:Records office:Reopen office:Account records:OpenMany records:Browse records:Written records:Unwritable records:ListWritten records:GetScreening records:DowntimeSummary" },
+  { route: {"argument":0,"by":"patient"}, names: "approvals:LiftBlock consent:MayMessage consent:EndAccessFor consent:KeepDowntimeCopy consent:EndDowntimeCopy consent:Recipients consent:CustodiansFor consent:AudienceFor identity:ApproveGuardian identity:AcceptGuardian identity:EndGuardian identity:Guardians identity:StartRecovery identity:VoteRecovery identity:ApproveRecovery identity:GetRecovery identity:ConfirmPatient identity:UnconfirmPatient office:Log office:Records office:Reopen office:Account records:OpenMany records:Browse records:Written records:Unwritable records:ListWritten records:GetScreening records:DowntimeSummary" },
   { route: {"argument":0,"bookmark":1,"by":"objectOrAll","kind":"mandate"}, names: "audit:ListForAuditor audit:ListActionsForAuditor" },
   { route: {"argument":0,"by":"object","kind":"transaction"}, names: "audit:Get" },
-  { route: {"argument":0,"by":"object","kind":"record"}, names: "consent:Check consent:Custodians consent:RecipientsOf consent:HasOwnRules office:Open records:Retract records:Open records:OpenAndGet records:OpenToPass records:Get records:History records:IsByOwner records:Erase records:Derive records:Tombstone records:Hold records:ReleaseHold records:Withdraw records:RequestWithdrawal records:Authored records:ProveCustody records:GetFeed" },
+  { route: {"argument":0,"by":"object","kind":"record"}, names: "consent:Check consent:Custodians consent:RecipientsOf consent:AudienceOf consent:HasOwnRules office:Open records:Retract records:Open records:OpenAndGet records:OpenToPass records:Get records:History records:IsByOwner records:Erase records:Derive records:Tombstone records:Hold records:ReleaseHold records:Withdraw records:RequestWithdrawal records:Authored records:ProveCustody records:GetFeed" },
   { route: {"argument":0,"by":"object","field":"grant","kind":"grant"}, names: "consent:Refer" },
   { route: {"argument":0,"by":"object","kind":"referral"}, names: "consent:AcceptReferral consent:EndReferral consent:GetReferral" },
   { route: {"argument":0,"by":"patient","field":"patient"}, names: "consent:Request consent:RequestOnce consent:BreakGlass consent:ReportDowntimeReading identity:AddGuardian identity:ProveGuardianship office:Sign office:Close records:Add" },

@@ -184,6 +184,10 @@ export interface Contracts {
     custodiansFor(patientId: string, tags: string[], recordId: string): Promise<Custodian[]>;
     /** Lists the readers for whom the data key of one of the caller's records must be wrapped. For patient, practitioner, auditor. */
     recipientsOf(recordId: string): Promise<Recipient[]>;
+    /** Returns the answers of `Recipients` and `CustodiansFor` together. For patient, practitioner. */
+    audienceFor(patientId: string, tags: string[], recordId: string): Promise<KeyAudience>;
+    /** Returns the answers of `RecipientsOf` and `Custodians` together. For patient, practitioner, auditor. */
+    audienceOf(recordId: string): Promise<KeyAudience>;
     /** Says whether a grant or a claim treats one of the caller's records differently from a new record. For patient, practitioner. */
     hasOwnRules(recordId: string): Promise<boolean>;
     /** Lists the caller's grants. For patient. */
@@ -586,6 +590,8 @@ export interface Contracts {
     list(): Promise<Home[]>;
     /** Returns the name of the channel that has a patient's care. For any member. */
     channelOf(patientId: string): Promise<string>;
+    /** Returns the caller's registration, the open home channels, a patient's channel, and a record's channel if this peer can tell. Name a record only to a peer of your own organisation. For patient, practitioner, insurer, researcher, auditor, device, storage-provider, regulator. */
+    lookup(patientId: string, recordId?: string): Promise<Lookup>;
     /** Returns a proof if this channel has the object whose id matches a prefix and a hash. For any member. */
     find(kind: string, prefix: string, digest: string): Promise<string | null>;
   };
@@ -1785,6 +1791,10 @@ export type Kept = {
   holds: LegalHold[];
   until?: number | null;
 };
+export type KeyAudience = {
+  custodians: Custodian[];
+  readers: Recipient[];
+};
 export type KeyCopy = {
   kid: string;
   officer: string;
@@ -1897,6 +1907,12 @@ export type LoggedAction = {
   patient?: string | null;
   purpose?: Purpose | null;
   tx: string;
+};
+export type Lookup = {
+  caller: Subject;
+  channel: string;
+  homes: Home[];
+  recordChannel?: string | null;
 };
 export type Mandate = {
   approvedBy?: string | null;

@@ -114,16 +114,16 @@ impl Person {
         let mut wraps = self.wraps((record, key), audience.readers.clone())?;
         wraps.extend(self.shares_for(&audience.custodians, record, key)?);
         let under = Under { tx_id, referral: "" };
-        let (stored, readers, custodians) = futures::join!(
+        let (stored, current) = futures::join!(
             self.store_wraps((record, key), &wraps, under, Stored::Version),
-            self.call(calls::consent::recipients_of(&record.id)),
-            self.call(calls::consent::custodians(&record.id)),
+            self.call(calls::consent::audience_of(&record.id)),
         );
         stored?;
+        let current = current?;
         let name = |it: &Recipient| (it.subject.clone(), it.key.registration.kid.clone());
         let served = BTreeSet::from_iter(audience.readers.iter().map(name));
-        Ok(readers?.iter().all(|it| served.contains(&name(it)))
-            && custodians? == audience.custodians)
+        Ok(current.readers.iter().all(|reader| served.contains(&name(reader)))
+            && current.custodians == audience.custodians)
     }
 
     /// Gives each keeper of an endorsed version its shares for the first readers and for break-glass access, and the card; returns how many took them.

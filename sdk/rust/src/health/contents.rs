@@ -55,13 +55,14 @@ impl Person {
     ) -> Result<(Record, String), Error> {
         let (record, tx_id) = self.permitted(record, purpose).await?;
         let mut file = FileWriter::new(sink, record.size);
-        let read = match self.released(&record, &tx_id).await {
-            Ok(key) => self.verified_content(&record, &key, &mut file).await,
+        let me = &*self.where_permitted(&record).await?;
+        let read = match me.released(&record, &tx_id).await {
+            Ok(key) => me.verified_content(&record, &key, &mut file).await,
             Err(error) => Err(error),
         };
         match read {
             Ok(()) => file.finish().map(|()| (record, tx_id)).map_err(Error::File),
-            Err(error) => Err(self.at(&record.owner).await?.or_lost(&record, error).await),
+            Err(error) => Err(me.or_lost(&record, error).await),
         }
     }
 

@@ -146,6 +146,11 @@ impl Person {
         Ok(Cow::Owned(self.with_contract(found.unwrap_or_else(|| router.pin(None)))))
     }
 
+    /// The person on the channel that has just permitted access to a record. The router remembers it, so this takes no query.
+    pub(super) async fn where_permitted(&self, record: &Record) -> Result<Cow<'_, Self>, Error> {
+        Box::pin(self.at_object(RECORD, record.id.as_str())).await
+    }
+
     /// Groups records by channel, each group with the person on that channel.
     pub(super) async fn by_channel(
         &self,

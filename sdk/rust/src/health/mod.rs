@@ -3,6 +3,7 @@
 //! Place in the flow: on top of [`crate::Contract`] and [`crate::vault::Vault`]. A [`Person`] acts through the gateway of
 //! their home organisation; each record's bytes lie in the vault of the organisation that wrote it.
 
+mod agreeing;
 mod appointments;
 mod approvals;
 mod attachments;
@@ -30,6 +31,7 @@ mod homes;
 mod identity;
 mod keepers;
 mod keeping;
+mod lookup;
 mod losses;
 #[rustfmt::skip]
 mod methods;
@@ -64,11 +66,8 @@ mod visits;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Duration;
 
 use bytes::Bytes;
-use carecord_comm::InTurn;
-use carecord_health::homes::Target;
 use carecord_health::ids::{Id, Kid, MspId};
 use carecord_health::page::Page;
 use serde::de::DeserializeOwned;
@@ -89,6 +88,7 @@ pub use emergency::Broken;
 pub use ending::{resume, suspend};
 pub use identity::{register_custodian, register_person};
 pub use keeping::{Erased, accept_transfer, move_on};
+pub use lookup::Found;
 pub use methods::*;
 pub use office::{CustodyVersion, RecordsKeys};
 pub use pools::freeze_batch;
@@ -102,11 +102,6 @@ pub use uploads::Upload;
 
 /// Entries asked for in one page of a list.
 const PAGE: usize = 100;
-/// How often two peers are asked again that answer differently, and the pause between: one may be a block behind.
-const AGREED_TRIES: u32 = 20;
-const AGREED_PAUSE: Duration = Duration::from_millis(100);
-/// Why nothing is handed on while all but the caller's own organisation are away.
-const NOBODY_ELSE: &str = "no other organisation's peer can be reached and serves this channel. Two must agree on who gets a key";
 const UNREADABLE_RESULT: Error = Error::Answer(
     "a result of the health chaincode. If the peer is newer than this program, upgrade the program",
 );
@@ -216,80 +211,6 @@ impl Person {
         Ok(&self.elsewhere.get(org.as_str()).ok_or(UNKNOWN_PEER)?.lines)
     }
 
-    /// An evaluation on which data keys hang: peers of two organisations must answer alike, since one lying peer
-    /// could name a reader, or a key, of its own.
-    ///
-    /// Each is asked over a connection of its own: what one peer says that another one answered is its own word.
-    async fn agreed(&self, function: &str, args: &[String]) -> Result<Bytes, Error> {
-        let attempt = |there, prefix| async move {
-            self.with_contract(there).agreed_here(&format!("{prefix}{function}"), args).await
-        };
-        Box::pin(self.contract.route(&Target::of(function, args), attempt)).await
-    }
-
-    async fn agreed_here(&self, function: &str, args: &[String]) -> Result<Bytes, Error> {
-        let home = self.primary()?;
-        let at_home = &match self.is_relayed || self.is_on_home_channel() {
-            true => self
-                .elsewhere
-                .get(home)
-                .ok_or(Error::Untrusted(NOBODY_ELSE))?
-                .network(self.channel_name()),
-            false => self.network().clone(),
-        };
-        let mut tries = 0..AGREED_TRIES;
-        loop {
-            let own = Box::pin(answer(at_home, home, function, args));
-            let another = Box::pin(self.answer_of_another(function, args));
-            let (own, other) = futures::join!(own, another);
-            let same = match (&own, other?) {
-                (Ok(own), Some(Ok(other))) => *own == other,
-                (Ok(_), Some(Err(error))) if error.is_of_older_peer() => return Err(error),
-                (Err(error), _) if error.is_of_older_peer() => true,
-                (own, Some(other)) => own.is_err() && other.is_err(),
-                (_, None) => true,
-            };
-            if same {
-                return own;
-            }
-            if tries.next().is_none() {
-                // What the own peer could not do says more than that another one could.
-                own?;
-                return Err(Error::Untrusted(crate::error::ANSWERS_DIFFER));
-            }
-            tokio::time::sleep(AGREED_PAUSE).await;
-        }
-    }
-
-    /// What a peer of another organisation says: of the first one that can be reached; none where nobody else is known.
-    async fn answer_of_another(
-        &self,
-        function: &str,
-        args: &[String],
-    ) -> Result<Option<Result<Bytes, Error>>, Error> {
-        let home = self.primary()?;
-        let others = self.elsewhere.iter().filter(|(org, _)| *org != home && self.holds(org));
-        let mut others =
-            Vec::from_iter(others.map(|(org, it)| (org, it.network(self.channel_name()))));
-        others.sort_by_cached_key(|(_, network)| network.gateway.lines.is_silent());
-        let mut asking = InTurn::new((0..others.len()).map(|at| {
-            let (org, network) = &others[at];
-            (answer(network, org, function, args), network.gateway.lines.silence())
-        }));
-        // A home channel always has witnesses, whether or not their peers are known.
-        let mut unreached = self.is_on_home_channel();
-        while let Some(answer) = asking.next().await {
-            match answer {
-                Err(error) if error.is_unreached() => unreached = true,
-                answer => return Ok(Some(answer)),
-            }
-        }
-        match unreached {
-            true => Err(Error::Untrusted(NOBODY_ELSE)),
-            false => Ok(None),
-        }
-    }
-
     /// For a function whose name is known only at run time.
     async fn submit<T: DeserializeOwned>(
         &self,
@@ -323,18 +244,6 @@ async fn follow_bookmarks<T, F: Future<Output = Result<Page<T>, Error>>>(
         }
         after = page.next;
     }
-}
-
-/// What a peer of `org` says, asked over its own connection.
-async fn answer(
-    network: &Network,
-    org: &str,
-    function: &str,
-    args: &[String],
-) -> Result<Bytes, Error> {
-    let contract = network.contract(carecord_health::NAME);
-    let proposal = contract.proposal(function).arguments(args.iter().cloned());
-    proposal.organisations([org]).build()?.evaluate().await
 }
 
 /// 128 fresh random bits, as the ledger names things.

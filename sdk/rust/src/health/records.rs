@@ -81,7 +81,7 @@ impl Person {
     /// Like [`Person::open_record`], but a file stays within its reading.
     pub(super) async fn open_stored(&self, record: &Id, purpose: Purpose) -> Result<Opened, Error> {
         let (record, tx_id) = self.permitted(record, purpose).await?;
-        let me = &*self.at(&record.owner).await?;
+        let me = &*self.where_permitted(&record).await?;
         match futures::try_join!(me.released(&record, &tx_id), me.sealed(&record)) {
             Ok((key, sealed)) => opened(Access { record, key, tx_id }, &sealed),
             Err(error) => Err(me.or_lost(&record, error).await),
@@ -130,7 +130,7 @@ impl Person {
     /// Submits `records:Open` and, if it permits, gets the data key released for it.
     pub(super) async fn access(&self, record: &Id, purpose: Purpose) -> Result<Access, Error> {
         let (record, tx_id) = self.permitted(record, purpose).await?;
-        let key = self.released(&record, &tx_id).await?;
+        let key = self.where_permitted(&record).await?.released(&record, &tx_id).await?;
         Ok(Access { record, key, tx_id })
     }
 

@@ -4,7 +4,8 @@
 
 use std::io::{Read, Seek};
 
-use carecord_health::consent::Recipient;
+use bytes::Bytes;
+use carecord_health::consent::{KeyAudience, Recipient};
 use carecord_health::error::{ABSENT, STATE, TAKEN};
 use carecord_health::ids::{ContentId, Id, MspId};
 use carecord_health::keys::{is_office, office_id};
@@ -65,10 +66,7 @@ impl Person {
         let was_sent = earlier.is_some();
         let upload = earlier.map_or_else(Upload::new, Ok)?;
         let draft = Draft { upload: &upload, patient, tags, card: None };
-        let added = match was_sent {
-            true => self.add_or_resume(draft, &mut content).await,
-            false => self.add_from(draft, &mut content).await,
-        };
+        let added = self.add_or_resume(draft, &mut content).await;
         if added.as_ref().is_err_and(|error| Upload::is_needed_after(error, was_sent)) {
             upload.remember(digest);
         }
@@ -81,7 +79,9 @@ impl Person {
         content: &mut Source<'_>,
     ) -> Result<Record, Error> {
         operation(async {
-            if let Some(record) = self.resumed(draft, content).await? {
+            if !draft.upload.begin_use()
+                && let Some(record) = self.resumed(draft, content).await?
+            {
                 return Ok(record);
             }
             match self.add_from(draft, content).await {
@@ -122,18 +122,47 @@ impl Person {
         let Draft { upload, patient, tags, card } = draft;
         self.check_message(patient, card).await?;
 
-        // Nothing is uploaded for an author whom their own gateway refuses.
-        self.call(calls::consent::recipients(patient, tags)).await?;
-        let me = &*self.at(patient).await?;
+        // Nothing is uploaded for an author whom the first peer refuses. The second is asked during the upload.
+        let call = calls::consent::audience_for(patient, tags, &upload.id);
+        let (me, first) = match self.unconfirmed(&call).await {
+            Ok((me, first)) => (me, Some(first)),
+            Err(error) if error.is_of_older_peer() => {
+                self.call(calls::consent::recipients(patient, tags)).await?;
+                (self.at(patient).await?.into_owned(), None)
+            }
+            Err(error) => return Err(error),
+        };
         me.connect_to_holders();
-        let (readers, custodians, transaction) = futures::join!(
-            me.recipients(patient, tags).boxed(),
-            me.expected_custodians(calls::consent::custodians_for(patient, tags, &upload.id))
-                .boxed(),
+        let (audience, transaction) = futures::join!(
+            me.audience_of_draft(draft, first).boxed(),
             Box::pin(me.endorse_first(draft, data_key, content)),
         );
-        let audience = Audience { readers: readers?, custodians: custodians? };
+        let audience = audience?;
         Box::pin(me.commit_version(transaction?, &upload.key, audience, card)).await
+    }
+
+    /// `first` is one peer's answer to `consent:AudienceFor`. Peers of 0.4.0 are asked for each list separately.
+    async fn audience_of_draft(
+        &self,
+        Draft { upload, patient, tags, .. }: Draft<'_>,
+        first: Option<Bytes>,
+    ) -> Result<Audience, Error> {
+        if let Some(first) = first {
+            let call = calls::consent::audience_for(patient, tags, &upload.id);
+            match self.confirmed(&call, first).await {
+                Ok(KeyAudience { readers, custodians, .. }) => {
+                    return Ok(Audience { readers, custodians });
+                }
+                Err(error) if error.is_of_older_peer() => {}
+                Err(error) => return Err(error),
+            }
+        }
+        let (readers, custodians) = futures::join!(
+            self.recipients(patient, tags).boxed(),
+            self.expected_custodians(calls::consent::custodians_for(patient, tags, &upload.id))
+                .boxed(),
+        );
+        Ok(Audience { readers: readers?, custodians: custodians? })
     }
 
     async fn endorse_first(

@@ -1,7 +1,8 @@
 //! What it takes to finish storing a record after an interruption: its id and its data key.
 
 use std::collections::VecDeque;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use carecord_health::error::TAKEN;
 use carecord_health::ids::Id;
@@ -24,17 +25,19 @@ static UNFINISHED: Mutex<VecDeque<([u8; 32], Upload)>> = Mutex::new(VecDeque::ne
 pub struct Upload {
     pub(super) id: Id,
     pub(super) key: DataKey,
+    /// Whether the id is random, and no call has had it yet.
+    is_unused: Arc<AtomicBool>,
 }
 
 impl Upload {
     /// For a record with a random id.
     pub fn new() -> Result<Self, Error> {
-        Self::with_id(random_id()?)
+        Ok(Self { is_unused: Arc::new(true.into()), ..Self::with_id(random_id()?)? })
     }
 
     /// For a record with this id.
     pub fn with_id(id: Id) -> Result<Self, Error> {
-        Ok(Self { id, key: DataKey::random()? })
+        Ok(Self { id, key: DataKey::random()?, is_unused: Arc::default() })
     }
 
     /// The record's id.
@@ -50,12 +53,19 @@ impl Upload {
     /// Reads what [`Upload::to_bytes`] returned.
     pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
         let (id, key) = bytes.split_at_checked(ID_BYTES)?;
-        Some(Self { id: Id::new(std::str::from_utf8(id).ok()?)?, key: DataKey::from_bytes(key)? })
+        let id = Id::new(std::str::from_utf8(id).ok()?)?;
+        Some(Self { id, key: DataKey::from_bytes(key)?, is_unused: Arc::default() })
     }
 
     /// Whether a repeat needs it after this error; `was_sent` if an earlier call may have stored the record.
     pub fn is_needed_after(error: &Error, was_sent: bool) -> bool {
         error.effect() != Effect::None || was_sent && !error.is_refused(TAKEN.id)
+    }
+
+    /// Notes a use, and returns whether it is the first. There is then no earlier record to look for. If a copy of the bytes was
+    /// used elsewhere, the ledger refuses the id as taken.
+    pub(super) fn begin_use(&self) -> bool {
+        self.is_unused.swap(false, Ordering::Relaxed)
     }
 
     /// Takes the one that an interrupted call with this digest has left.

@@ -6,6 +6,7 @@ use std::time::Instant;
 use carecord_health::NAME;
 use carecord_health::homes::{Home, Probe, Target};
 use carecord_health::ids::{Id, MspId};
+use carecord_health::lookup::Lookup;
 use carecord_health::page::Page;
 use futures::future::BoxFuture;
 use serde::Deserialize;
@@ -70,6 +71,25 @@ impl Router {
         let homes = Arc::from(homes);
         self.cache().set_homes(Arc::clone(&homes), Instant::now());
         Ok(homes)
+    }
+
+    /// Evaluates `homes:Lookup`, and remembers its answer.
+    pub(crate) async fn look_up(&self, patient: &Id, record: Option<&Id>) -> Result<Lookup, Error> {
+        // On a detour, the gateway is another organisation's.
+        let record = record.filter(|_| self.detour.is_none());
+        let own = record.map(|_| self.main.gateway.signer().msp_id());
+        let call = calls::homes::lookup(patient, record);
+        let proposal = call.proposal(&self.main.contract(NAME)).organisations(own).build()?;
+        let lookup = call.decode(&Box::pin(proposal.evaluate()).await?)?;
+
+        let now = Instant::now();
+        let mut cache = self.cache();
+        cache.set_homes(Arc::from(lookup.homes.as_slice()), now);
+        cache.set_place(PATIENT, patient.as_str(), &lookup.channel, now);
+        if let Some((record, channel)) = record.zip(lookup.record_channel.as_ref()) {
+            cache.set_place(RECORD, record.as_str(), channel, now);
+        }
+        Ok(lookup)
     }
 
     /// The contract, pinned to a channel.

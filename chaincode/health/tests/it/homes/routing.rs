@@ -4,7 +4,7 @@ use carecord_chaincode::serde_json::{Value, json};
 use carecord_health::{home, homes::Probe};
 
 use super::{HOLDERS, Home, switch};
-use crate::town::random_id;
+use crate::town::{Person, Town, new_record, random_id};
 
 #[test]
 fn a_probe_is_answered_only_for_the_whole_id_on_its_own_channel() {
@@ -27,6 +27,35 @@ fn a_probe_is_answered_only_for_the_whole_id_on_its_own_channel() {
             carecord_chaincode::codes::VALUE.id,
         );
     }
+}
+
+/// The channel on which a peer of `endorser` finds a record for `caller`.
+fn looked_up(town: &mut Town, endorser: &str, caller: &Person, record: &str) -> Value {
+    town.ledger.endorser = Some(endorser.to_owned());
+    let lookup: Value = town.ok(&caller.identity, &["homes:Lookup", &caller.id, record]);
+    assert_eq!(lookup["caller"]["id"], caller.id.as_str());
+    lookup["recordChannel"].clone()
+}
+
+#[test]
+fn a_lookup_names_a_channel_only_if_no_other_could_be_meant() {
+    let Home { mut town, patient, doctor, record } = Home::new();
+    let channel = home::name("care", HOLDERS[0]);
+    switch(&mut town);
+    assert_eq!(looked_up(&mut town, HOLDERS[1], &doctor, &record), channel.as_str());
+    assert_eq!(looked_up(&mut town, HOLDERS[1], &doctor, &random_id()), Value::Null);
+    assert_eq!(looked_up(&mut town, "HospitalBMSP", &doctor, &record), Value::Null);
+
+    // A patient on the main channel takes the same id.
+    let other = town.other_patient.clone();
+    let mut copy = new_record(&other.id);
+    copy["id"] = record.clone().into();
+    let _: Value = town.ok(&other.identity, &["records:Add", &copy.to_string()]);
+    for endorser in [HOLDERS[0], "HospitalBMSP"] {
+        assert_eq!(looked_up(&mut town, endorser, &doctor, &record), Value::Null);
+        assert_eq!(looked_up(&mut town, endorser, &other, &record), "care");
+    }
+    assert_eq!(looked_up(&mut town, HOLDERS[0], &patient, &record), channel.as_str());
 }
 
 #[test]

@@ -46,12 +46,17 @@ pub(super) async fn add(step: &Add, output: Output) -> Outcome<()> {
     let card = step.title.clone().map(|title| step.about.clone().card(title)).transpose()?;
     let id = step.id.as_deref().map(parse_id).transpose()?;
     let session = step.caller.open()?;
-    let person = step.caller.person(&session).await?;
+    let named = step.patient.as_deref().map(|name| Wallet::id_of(&session, name)).transpose()?;
+    let (person, found) = step.caller.look_up(&session, named.as_ref(), None).await?;
     let patient = patient(step, &session, &person)?;
     if let Some(id) = &id {
         Box::pin(refuse_used_id(&person, &patient, id)).await?;
     }
-    if patient == *person.id() && Box::pin(lacks_current_key(&person)).await {
+    // This is no reason to refuse a record, because another device may have that key.
+    let current_key = found.and_then(|found| found.registration.encryption_key);
+    if patient == *person.id()
+        && current_key.is_some_and(|key| key.registration.kid != person.kid())
+    {
         output.warning(
             "this directory lacks your current encryption key, so it cannot open the new record. \
              Restore a backup from after your last `key rotate`",
@@ -96,12 +101,6 @@ pub(super) async fn add(step: &Add, output: Output) -> Outcome<()> {
         true => failure.hint(format!("the same command{option} finishes record {}", upload.id())),
         false => failure,
     })
-}
-
-/// This is no reason to refuse a record, because another device may have that key.
-async fn lacks_current_key(person: &Person) -> bool {
-    let current = person.subject(person.id()).await.ok().and_then(|it| it.encryption_key);
-    current.is_some_and(|it| it.registration.kid != person.kid())
 }
 
 async fn refuse_used_id(person: &Person, patient: &Id, id: &Id) -> Outcome<()> {

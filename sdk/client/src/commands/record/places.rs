@@ -36,14 +36,12 @@ pub(super) struct Places {
 
 impl Places {
     pub(super) async fn of(caller: &Caller, session: &Session) -> Outcome<Self> {
-        Self::new(caller, session, None).await
+        Self::new(caller, session, caller.places(session, None).await?.items)
     }
 
-    async fn new(caller: &Caller, session: &Session, warn: Option<Output>) -> Outcome<Self> {
-        let places = caller.places(session, warn).await?.items;
-        let persons = places.into_iter().map(|(_, person)| person).collect();
+    fn new(caller: &Caller, session: &Session, places: Vec<(String, Person)>) -> Outcome<Self> {
         Ok(Self {
-            persons,
+            persons: places.into_iter().map(|(_, person)| person).collect(),
             role: caller.role(session)?,
             delivers_keys: true,
             in_circles: OnceCell::new(),
@@ -57,7 +55,25 @@ impl Places {
         session: &Session,
         output: Output,
     ) -> Outcome<Self> {
-        Self::new(caller, session, Some(output)).await
+        Self::new(caller, session, caller.places(session, Some(output)).await?.items)
+    }
+
+    /// Like [`Places::for_reading`], but the circles are not asked if `record` is a whole id that is found outside them.
+    pub(super) async fn for_opening(
+        caller: &Caller,
+        session: &Session,
+        record: Option<&str>,
+        output: Output,
+    ) -> Outcome<Self> {
+        // An insurer reads claims, so a record with the same id elsewhere must not come first.
+        let is_insurer = caller.role(session)? == Some(Role::Insurer);
+        let record = record.and_then(Id::new).filter(|_| !is_insurer);
+        let (here, found) = caller.look_up(session, None, record.as_ref()).await?;
+        let places = match found.is_some_and(|found| found.has_record) {
+            true => vec![(here.channel_name().to_owned(), here)],
+            false => caller.places_beside(here, session, Some(output)).await?.items,
+        };
+        Self::new(caller, session, places)
     }
 
     /// Like [`Places::of`], and it also finds those of `records` that a circle has erased already. An erasure can then be repeated.

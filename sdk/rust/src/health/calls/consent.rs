@@ -316,6 +316,22 @@ pub fn recipients_of(record_id: &model::ids::Id) -> Call<Vec<model::consent::Rec
     Call::evaluate("consent:RecipientsOf", vec![encode(record_id)])
 }
 
+/// Returns the answers of `Recipients` and `CustodiansFor` together.
+///
+/// Roles: `patient`, `practitioner`.
+/// The call evaluates `consent:AudienceFor`.
+pub fn audience_for(patient_id: &model::ids::Id, tags: &[model::ids::Id], record_id: &model::ids::Id) -> Call<model::consent::KeyAudience> {
+    Call::evaluate("consent:AudienceFor", vec![encode(patient_id), encode(tags), encode(record_id)])
+}
+
+/// Returns the answers of `RecipientsOf` and `Custodians` together.
+///
+/// Roles: `patient`, `practitioner`, `auditor`.
+/// The call evaluates `consent:AudienceOf`.
+pub fn audience_of(record_id: &model::ids::Id) -> Call<model::consent::KeyAudience> {
+    Call::evaluate("consent:AudienceOf", vec![encode(record_id)])
+}
+
 /// Says whether a grant or a claim treats one of the caller's records differently from a new record.
 ///
 /// Roles: `patient`, `practitioner`.

@@ -82,6 +82,14 @@ pub fn channel_of(patient_id: &model::ids::Id) -> Call<String> {
     Call::evaluate("homes:ChannelOf", vec![encode(patient_id)])
 }
 
+/// Returns the caller's registration, the open home channels, a patient's channel, and a record's channel if this peer can tell. Name a record only to a peer of your own organisation.
+///
+/// Roles: `patient`, `practitioner`, `insurer`, `researcher`, `auditor`, `device`, `storage-provider`, `regulator`.
+/// The call evaluates `homes:Lookup`.
+pub fn lookup(patient_id: &model::ids::Id, record_id: Option<&model::ids::Id>) -> Call<model::lookup::Lookup> {
+    Call::evaluate("homes:Lookup", vec![encode(patient_id), encode(record_id)])
+}
+
 /// Returns a proof if this channel has the object whose id matches a prefix and a hash.
 ///
 /// The call evaluates `homes:Find`.

@@ -14,8 +14,9 @@ use zeroize::Zeroizing;
 
 use super::{Basis, Decided, Insurance, sealed};
 use crate::Error;
+use crate::health::Person;
+use crate::health::agreeing::answer;
 use crate::health::calls;
-use crate::health::{Person, answer};
 use crate::wrap::EncryptionKey;
 
 const KEY_DOMAIN: &[u8] = b"carecord-decision-key-v1";

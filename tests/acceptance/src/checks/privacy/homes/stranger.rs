@@ -68,6 +68,8 @@ fn calls(patient: &str, record: &str) -> Vec<(String, Option<&'static str>)> {
         (format!("records:ListWritten {patient}  100"), absent),
         (format!("consent:Recipients {patient} []"), absent),
         (format!("consent:RecipientsOf {record}"), absent),
+        (format!("consent:AudienceFor {patient} [] {UNUSED_ID}"), absent),
+        (format!("consent:AudienceOf {record}"), absent),
         (format!("consent:MayMessage {patient}"), None),
         (format!("consent:Request {request}"), None),
         (format!("consent:BreakGlass {emergency}"), None),
