@@ -45,6 +45,7 @@ pub(super) fn measure(play: &mut Play<'_>) -> Result<(), String> {
         args![json!({"id": c.new_id("link"), "device": c.id("device"), "until": c.now + 100 * DAY})]
     })?;
     play.by("device").call("telemetry:AcceptLink", |c| args![c.id("link")])?;
+    play.by("device").call("telemetry:LimitBatches", |c| args![c.id("link"), "3600000"])?;
     play.by("device").call("telemetry:Anchor", |c| args![batch(c)])?;
     play.by("patient").call("consent:Grant", |c| {
         args![json!({"id": c.new_id("watching"), "grantee": {"subject": c.id("practitioner")},

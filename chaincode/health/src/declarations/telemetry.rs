@@ -34,6 +34,14 @@ declare! {
         events: [DEVICE_LINKED],
     }
 
+    submit LimitBatches(linkId, milliseconds) => anchor::limit_batches {
+        description: "sets how long a batch of the link may last, from a minute to an hour",
+        roles: [Device],
+        route: Object("device", at(0, "")),
+        audit: Unlogged(GivesNoAccess),
+        errors: [PERSON, ABSENT, STATE, codes::VALUE],
+    }
+
     submit UnlinkDevice(linkId) => links::end {
         description: "ends a device link",
         roles: [Patient, Device],

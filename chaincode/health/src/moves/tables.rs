@@ -57,7 +57,7 @@ fn moved(table: &str) -> Option<(Place, Parents, Endorsed)> {
         "referred" => (LastKey, &["referral"], AnyTwo),
         "emopen" => (Key(1), &["emergency"], AnyTwo),
         "mandated" => (Key(1), &["mandate"], AnyTwo),
-        "tltip" | "tlbatch" | "tlalerts" => (Key(0), DEVICE_LINK, AnyTwo),
+        "tltip" | "tllimit" | "tlbatch" | "tlalerts" => (Key(0), DEVICE_LINK, AnyTwo),
         "tlerased" => (Key(0), DEVICE_LINK, Hospital),
         "tlalert" => (Field("/link"), DEVICE_LINK, AnyTwo),
         "tlrule" => (Field("/rule/link"), DEVICE_LINK, AnyTwo),

@@ -113,6 +113,7 @@ fn follow(row: &KeyValue) -> Vec<Option<Lookup>> {
         ("tlof", &[_, id]) => vec![key("tllink", &[id])],
         ("tllink", id) => vec![
             key("tltip", id),
+            key("tllimit", id),
             key("tlerased", id),
             key("tldevice", &[field("device")]),
             prefix("tlbatch", id),

@@ -4,7 +4,9 @@ use carecord_chaincode::{Context, ContractError, codes};
 
 use crate::{
     audit::{self, Act, Entry},
-    error, keys, person,
+    error,
+    ids::Id,
+    keys, person,
     telemetry::{
         events::{BATCH_ANCHORED, BatchAnchored},
         links,
@@ -16,8 +18,10 @@ use crate::{
 
 /// Most samples of a batch.
 pub const SAMPLES_MAX: u32 = 4096;
-/// Longest batch, milliseconds.
+/// Longest batch of a link whose device has set no other limit, milliseconds.
 pub const BATCH_MS_MAX: i64 = 60_000;
+/// Highest limit that a device can set for the batches of a link, milliseconds.
+pub const LONG_BATCH_MS_MAX: i64 = 60 * 60 * 1000;
 /// How much time may lie between two batches without being a gap, milliseconds.
 pub const SEAM_MS: i64 = 1000;
 /// How far a device's clock may run ahead of the transaction's, milliseconds.
@@ -31,6 +35,7 @@ pub(crate) fn anchor(context: &mut Context<'_>, new: NewBatch) -> Result<(), Con
     let link = links::measuring(context, &device, &new.link)?;
     let now_ms = context.now().saturating_mul(1000);
     check(&new, &link, now_ms)?;
+    check_duration(context, &new)?;
     let tip: Option<Tip> = context.get(&store::tip(&link.id))?;
     let mut tip = tip.ok_or_else(|| error::STATE.because("the link has no chain"))?;
     follows(&new, &tip)?;
@@ -60,6 +65,36 @@ pub(crate) fn anchor(context: &mut Context<'_>, new: NewBatch) -> Result<(), Con
     context.event(BATCH_ANCHORED, &event)
 }
 
+/// `LimitBatches(linkId, milliseconds)`: by the device, because its hospital decides how long samples may stay unanchored.
+pub(crate) fn limit_batches(
+    context: &mut Context<'_>,
+    link: Id,
+    milliseconds: i64,
+) -> Result<(), ContractError> {
+    let device = person::caller(context)?;
+    let link = links::measuring(context, &device, &link)?;
+    if !(BATCH_MS_MAX..=LONG_BATCH_MS_MAX).contains(&milliseconds) {
+        return Err(codes::VALUE
+            .because("the limit must be between a minute and an hour")
+            .at("/milliseconds"));
+    }
+    context.put(&store::batch_limit(&link.id), &milliseconds)
+}
+
+/// The link's limit is read only for a long batch, so a short one has the same read set at a peer that knows no such limit.
+fn check_duration(context: &mut Context<'_>, new: &NewBatch) -> Result<(), ContractError> {
+    let duration = new.to.saturating_sub(new.from);
+    if duration <= BATCH_MS_MAX {
+        return Ok(());
+    }
+    let limit: i64 = context.get(&store::batch_limit(&new.link))?.unwrap_or(BATCH_MS_MAX);
+    if duration <= limit {
+        return Ok(());
+    }
+    let reason = format!("a batch of this link lasts up to {} seconds", limit / 1000);
+    Err(codes::VALUE.because(reason).at("/batch/to"))
+}
+
 /// What a batch must be by itself.
 fn check(new: &NewBatch, link: &Link, now_ms: i64) -> Result<(), ContractError> {
     let refuse = |reason: &str, at: &str| {
@@ -68,8 +103,8 @@ fn check(new: &NewBatch, link: &Link, now_ms: i64) -> Result<(), ContractError> 
     if !(1..=SAMPLES_MAX).contains(&new.samples) {
         return refuse("a batch has 1 to 4,096 samples", "samples");
     }
-    if new.to <= new.from || new.to.saturating_sub(new.from) > BATCH_MS_MAX {
-        return refuse("a batch lasts up to a minute", "to");
+    if new.to <= new.from {
+        return refuse("a batch must end after it begins", "to");
     }
     if new.from < link.from.saturating_mul(1000).saturating_sub(AHEAD_MS_MAX) {
         return refuse("the batch is older than the link", "from");

@@ -19,7 +19,7 @@ pub mod watch;
 pub mod words;
 
 pub use alerts::LEVEL_MAX;
-pub use anchor::{AHEAD_MS_MAX, BATCH_MS_MAX, LATE_MS, SAMPLES_MAX, SEAM_MS};
+pub use anchor::{AHEAD_MS_MAX, BATCH_MS_MAX, LATE_MS, LONG_BATCH_MS_MAX, SAMPLES_MAX, SEAM_MS};
 pub use links::LINK_SECONDS_MAX;
 pub(crate) use links::measured_by;
 pub use prove::{Chain, Proven, SampleProof};

@@ -8,6 +8,7 @@
 //! | `tlerased` link | a mark |
 //! | `tlerasedmoved` patient, link | on the main channel: a mark for the vaults of the patient's former channels |
 //! | `tltip` link | [`super::model::Tip`] |
+//! | `tllimit` link | the longest batch in milliseconds, if the device has set it |
 //! | `tlbatch` link, seq | [`super::model::Batch`] |
 //! | `tlrule` id | [`super::model::Rule`] |
 //! | `tlalert` id | [`super::model::Alert`] |
@@ -51,6 +52,10 @@ pub(super) fn erased(link: &Id) -> String {
 
 pub(super) fn tip(link: &Id) -> String {
     build("tltip", &[link.as_str()])
+}
+
+pub(super) fn batch_limit(link: &Id) -> String {
+    build("tllimit", &[link.as_str()])
 }
 
 pub(super) fn batch(link: &Id, seq: u64) -> String {

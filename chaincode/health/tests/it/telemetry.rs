@@ -1,6 +1,7 @@
 //! Devices, their chains, rules and alerts, on traces of a real sensor.
 
 mod links;
+mod long_batches;
 
 use carecord_chaincode::{
     serde_json::{self, Value, json},

@@ -4,8 +4,9 @@ use std::path::PathBuf;
 
 use carecord_health::consent::{Grantee, NewGrant};
 use carecord_health::ids::Id;
+use carecord_health::telemetry::LONG_BATCH_MS_MAX;
 use carecord_health::telemetry::model::{NewRule, Rule};
-use carecord_health::telemetry::words::Severity;
+use carecord_health::telemetry::words::{LinkStatus, Severity};
 use carecord_health::vocabulary::{Purpose, Role, Verb};
 use carecord_sdk::health::{Person, calls, random_id};
 use clap::{Args, Subcommand};
@@ -18,6 +19,7 @@ use crate::output::Output;
 use crate::session::from_sdk;
 
 const DAY_S: i64 = 86_400;
+const MINUTE_MS: i64 = 60_000;
 
 /// A command of the group `monitor`.
 #[derive(Debug, Args)]
@@ -34,7 +36,7 @@ enum Command {
     /// List your device links (patient).
     List(By<Nothing>),
     /// Accept a link to a patient (device).
-    Accept(By<Of>),
+    Accept(By<Accept>),
     /// Remove the link between a patient and a device.
     Unlink(By<Of>),
     /// Permanently erase an unlinked device's batches, except those stored as records (patient).
@@ -58,6 +60,15 @@ pub(super) struct Link {
     /// Number of days until the link expires.
     #[arg(long, default_value_t = 30)]
     days: u32,
+}
+
+#[derive(Debug, Args)]
+pub(super) struct Accept {
+    #[command(flatten)]
+    of: Of,
+    /// Most minutes that one batch of samples may cover. Samples are tamper-evident only once their batch has ended. Default: 1.
+    #[arg(long, value_parser = clap::value_parser!(i64).range(1..=LONG_BATCH_MS_MAX / MINUTE_MS))]
+    batch_minutes: Option<i64>,
 }
 
 #[derive(Debug, Args)]
@@ -166,9 +177,22 @@ async fn list(me: &Acting, _: Nothing) -> Outcome<()> {
     Ok(())
 }
 
-async fn accept(me: &Acting, of: Of) -> Outcome<()> {
-    let link = of.id(me).await?;
-    me.show("link", &me.change(async |person| person.accept_link(&link).await).await?);
+async fn accept(me: &Acting, step: Accept) -> Outcome<()> {
+    let id = step.of.id(me).await?;
+    // For an active link, the command only sets the limit. That also finishes an interrupted command.
+    let active = match step.batch_minutes {
+        Some(_) => Some(me.ask(async |person| person.chain(&id).await).await?.link),
+        None => None,
+    };
+    let link = match active.filter(|link| link.status == LinkStatus::Active) {
+        Some(link) => link,
+        None => me.change(async |person| person.accept_link(&id).await).await?,
+    };
+    if let Some(minutes) = step.batch_minutes {
+        let limit = || calls::telemetry::limit_batches(&id, minutes * MINUTE_MS);
+        me.change(async |person| person.call(limit()).await).await?;
+    }
+    me.show("link", &link);
     Ok(())
 }
 

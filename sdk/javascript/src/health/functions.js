@@ -70,7 +70,7 @@ export const FUNCTIONS = {
     evaluate: "ListDuties ListProviders GetQuota GetObject GetChallenge ListTasks ListQuotas ListObjects",
   },
   telemetry: {
-    submit: "LinkDevice AcceptLink UnlinkDevice EraseBatches EraseFormerBatches Anchor SetRule EndRule RaiseAlert Ack Escalate",
+    submit: "LinkDevice AcceptLink LimitBatches UnlinkDevice EraseBatches EraseFormerBatches Anchor SetRule EndRule RaiseAlert Ack Escalate",
     evaluate: "ProveSample GetLink ListLinks ListBatches ListOpenAlerts ListAlerts",
   },
   token: {
@@ -107,7 +107,7 @@ export const ROUTES = [
   { route: {"argument":0,"by":"object","field":"record","kind":"record"}, names: "records:SetRetention" },
   { route: {"bookmark":2,"by":"all"}, names: "records:ListRecentCharts" },
   { route: {"argument":1,"by":"object","kind":"record"}, names: "research:Contribute" },
-  { route: {"argument":0,"by":"object","kind":"device"}, names: "telemetry:AcceptLink telemetry:UnlinkDevice telemetry:EraseBatches telemetry:GetLink telemetry:ListBatches telemetry:ListAlerts" },
+  { route: {"argument":0,"by":"object","kind":"device"}, names: "telemetry:AcceptLink telemetry:LimitBatches telemetry:UnlinkDevice telemetry:EraseBatches telemetry:GetLink telemetry:ListBatches telemetry:ListAlerts" },
   { route: {"argument":0,"by":"object","field":"link","kind":"device"}, names: "telemetry:Anchor telemetry:SetRule telemetry:ProveSample" },
   { route: {"argument":0,"by":"object","kind":"rule"}, names: "telemetry:EndRule" },
   { route: {"argument":0,"by":"object","field":"rule","kind":"rule"}, names: "telemetry:RaiseAlert" },

@@ -904,6 +904,8 @@ export interface Contracts {
     linkDevice(link: NewLink): Promise<Link>;
     /** Accepts a device link and starts its chain of batches. For device. */
     acceptLink(linkId: string): Promise<Link>;
+    /** Sets how long a batch of the link may last, from a minute to an hour. For device. */
+    limitBatches(linkId: string, milliseconds: number): Promise<void>;
     /** Ends a device link. For patient, device. */
     unlinkDevice(linkId: string): Promise<void>;
     /** Erases the batches of an ended link that are not records. For patient. */

@@ -460,6 +460,7 @@ pub(super) const RESULTS: &[(&str, super::results::Reread)] = {
         ("storage:ListObjects", reread::<model::page::Page<model::storage::model::Object>>),
         ("telemetry:LinkDevice", reread::<model::telemetry::model::Link>),
         ("telemetry:AcceptLink", reread::<model::telemetry::model::Link>),
+        ("telemetry:LimitBatches", reread::<()>),
         ("telemetry:UnlinkDevice", reread::<()>),
         ("telemetry:EraseBatches", reread::<()>),
         ("telemetry:EraseFormerBatches", reread::<bool>),

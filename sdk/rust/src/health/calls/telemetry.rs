@@ -21,6 +21,14 @@ pub fn accept_link(link_id: &model::ids::Id) -> Call<model::telemetry::model::Li
     Call::submit("telemetry:AcceptLink", vec![encode(link_id)])
 }
 
+/// Sets how long a batch of the link may last, from a minute to an hour.
+///
+/// Roles: `device`.
+/// The call submits `telemetry:LimitBatches`.
+pub fn limit_batches(link_id: &model::ids::Id, milliseconds: i64) -> Call<()> {
+    Call::submit("telemetry:LimitBatches", vec![encode(link_id), encode(milliseconds)])
+}
+
 /// Ends a device link.
 ///
 /// Roles: `patient`, `device`.
