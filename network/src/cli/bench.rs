@@ -92,6 +92,17 @@ pub(super) enum Bench {
         )]
         arguments: Vec<String>,
     },
+    /// Measure complete operations of care, with encryption and vaults.
+    ///
+    /// Of 20 operations, 10 open a record, 4 store one of 4 KiB, 4 list a chart with its titles, 1 grants access and 1
+    /// revokes it. The benchmark registers its own users, and uses the network's home channels.
+    Care {
+        #[command(flatten)]
+        load: Load,
+        /// Number of patients, each with a doctor and a record.
+        #[arg(long, default_value_t = 1_000, value_name = "N")]
+        patients: u64,
+    },
     /// Measure a health workload: record opens, consent grants and telemetry batches in equal parts.
     ///
     /// The benchmark registers its own users. Every tenth call must be denied and is not counted. Afterwards it checks
@@ -167,6 +178,15 @@ impl Bench {
                     None => bench::read_built_in(target, plan, keys, output).await,
                 };
                 clients.measure(&load, chaincode.as_deref(), output, run).await
+            }
+            Self::Care { load, patients } => {
+                let session = load.chain.open()?;
+                range("patients", patients, PATIENTS_MAX)?;
+                let plan = load.plan(load.chain.channel(&session)?)?;
+                let report =
+                    Box::pin(bench::care(&session, &plan, patients as usize, output)).await?;
+                print(&report, true, output);
+                answered(&report, output)
             }
             Self::Health { load, patients, calls } => {
                 let session = load.chain.open()?;
@@ -248,9 +268,10 @@ fn people(report: &Report, has_costs: bool) -> String {
             ),
         ],
     ];
+    let unit = if report.kind == bench::CARE { "operation" } else { "transaction" };
     let costs = [
-        ["CPU".to_owned(), format!("{:.2} ms per transaction", report.cpu_ms_per_tx)],
-        ["disk".to_owned(), format!("{:.0} bytes per transaction", report.disk_bytes_per_tx)],
+        ["CPU".to_owned(), format!("{:.2} ms per {unit}", report.cpu_ms_per_tx)],
+        ["disk".to_owned(), format!("{:.0} bytes per {unit}", report.disk_bytes_per_tx)],
         [
             "share of limit".to_owned(),
             format!(

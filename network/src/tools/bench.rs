@@ -15,7 +15,7 @@ pub use cost::stored_bytes;
 pub use evaluate::evaluate;
 pub(crate) use evaluate::{read_built_in, read_written};
 pub use health::{HealthReport, health};
-pub(crate) use health::{HomesReport, health_run};
+pub(crate) use health::{HomesReport, care, health_run};
 pub use limit::verify_us;
 pub use submit::submit;
 pub(crate) use submit::{Call, Writes, write};
@@ -28,6 +28,7 @@ use serde::Serialize;
 const SUBMIT: &str = "submit";
 const EVALUATE: &str = "evaluate";
 const HEALTH: &str = "health";
+pub(crate) const CARE: &str = "care";
 
 /// What is to be measured.
 #[derive(Debug, Clone)]
@@ -49,13 +50,13 @@ pub struct Plan {
 pub struct Report {
     /// Always `carecord.bench/v1`.
     pub schema: &'static str,
-    /// `submit`, `evaluate` or `health`.
+    /// `submit`, `evaluate`, `health` or `care`.
     pub kind: &'static str,
     /// Calls under way at any time.
     pub in_flight: usize,
     /// Length of the run.
     pub seconds: f64,
-    /// Transactions that the client holds VALID; for evaluations the answered calls.
+    /// Transactions that the client holds VALID; for evaluations the answered calls, and for care the finished operations.
     pub committed: u64,
     /// The same per second.
     pub committed_per_second: f64,

@@ -1,4 +1,4 @@
-//! `carecord bench` with a connection profile.
+//! `carecord bench`.
 
 use crate::support::Running;
 
@@ -27,4 +27,13 @@ fn a_gateway_is_measured_from_its_connection_profile() {
         .attempt(&format!("bench {reads} {}", gateway.replace(&profile, &plain)))
         .unwrap_err();
     assert!(said.contains("turns TLS off"), "{said}");
+}
+
+#[test]
+fn every_operation_of_the_care_workload_succeeds_on_a_home_channel() {
+    let network = Running::up("demo.toml");
+    network.run("home create HospitalA --witness HospitalB,Research");
+    // With 20 callers, every operation of the mix begins at once.
+    let report = network.run("bench care --patients 40 --in-flight 20 --seconds 1");
+    assert!(report["committed"].as_u64() >= Some(20) && report["errors"] == 0, "{report}");
 }

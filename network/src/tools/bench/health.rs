@@ -5,6 +5,7 @@
 //! costs what it costs and does not count. Meanwhile some patients let a new doctor read, and the time is taken until
 //! that doctor holds the plaintext. Afterwards the ledger is read: every transaction has left one entry in the trail.
 
+mod care;
 mod first_read;
 mod homes;
 mod town;
@@ -17,6 +18,7 @@ use super::{HEALTH, Plan, Report, cost, load};
 use crate::error::Outcome;
 use crate::output::Output;
 use crate::session::Session;
+pub(crate) use care::care;
 pub(crate) use homes::HomesReport;
 use town::Town;
 use trail::Meter;
