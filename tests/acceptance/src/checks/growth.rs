@@ -1,6 +1,7 @@
 //! Group `growth`: silent neighbours, too many callers, ten times the size. Sizes are compared within one run.
 
 pub(super) mod consortium;
+mod counts;
 pub(super) mod homes;
 mod large_files;
 mod many_records;
@@ -14,6 +15,12 @@ mod spent;
 use crate::Check;
 
 pub(super) const CHECKS: &[Check] = &[
+    Check {
+        name: "counts",
+        group: "growth",
+        goal: "Each everyday command, and an idle minute, stays within its limits of calls, transactions, syncs and stored bytes",
+        work: |context| Box::pin(counts::check(context)),
+    },
     Check {
         name: silent_node::NAME,
         group: "growth",

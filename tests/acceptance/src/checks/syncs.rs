@@ -1,7 +1,7 @@
 //! Group `network`: every node really syncs its log, counted from outside by strace.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use carecord::codes::Code;
@@ -18,6 +18,10 @@ const TRANSACTIONS: usize = 1_000;
 const PATIENCE: Duration = Duration::from_secs(300);
 /// Attaching takes a moment.
 const ATTACH: Duration = Duration::from_secs(1);
+
+/// The name of the output file follows.
+pub(super) const STRACE_OPTIONS: [&str; 8] =
+    ["-f", "-q", "-y", "-e", "trace=fsync,fdatasync", "-e", "signal=none", "-o"];
 
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "fsync-count",
@@ -37,7 +41,7 @@ async fn count(context: &Context) -> Outcome<Finding> {
     let blocks = trial.agreed().await?.height - before;
     let mut syncs = BTreeMap::new();
     for (name, trace) in traces {
-        syncs.insert(name, trace.end().await?);
+        syncs.insert(name, trace.end().await?.len() as u64);
     }
     let enough = |(name, count): (&String, &u64)| {
         let peer = trial.session().file().node(name).is_ok_and(|node| node.role == "peer");
@@ -51,12 +55,12 @@ async fn count(context: &Context) -> Outcome<Finding> {
 }
 
 /// A strace at one node.
-struct Trace {
+pub(super) struct Trace {
     child: tokio::process::Child,
     out: PathBuf,
 }
 
-async fn attach(context: &Context, trial: &Trial) -> Outcome<Vec<(String, Trace)>> {
+pub(super) async fn attach(context: &Context, trial: &Trial) -> Outcome<Vec<(String, Trace)>> {
     Program::new("strace").args(["--version"]).succeed(PATIENCE).await?;
     let mut traces = Vec::new();
     for node in trial.nodes() {
@@ -64,7 +68,7 @@ async fn attach(context: &Context, trial: &Trial) -> Outcome<Vec<(String, Trace)
             .ok_or_else(|| Failure::new(Code::Short, "it does not run").at(&node.name))?;
         let out = context.work.join(format!("strace-{}", node.name));
         let child = tokio::process::Command::new("strace")
-            .args(["-f", "-q", "-y", "-e", "trace=fsync,fdatasync", "-e", "signal=none", "-o"])
+            .args(STRACE_OPTIONS)
             .arg(&out)
             .args(["-p", &process.pid().to_string()])
             .stdin(std::process::Stdio::null())
@@ -81,17 +85,23 @@ async fn attach(context: &Context, trial: &Trial) -> Outcome<Vec<(String, Trace)
 // === impl Trace ===
 
 impl Trace {
-    /// Detaches and tells how many syncs there were.
-    async fn end(mut self) -> Outcome<u64> {
+    /// Detaches, and returns the synced files.
+    pub(super) async fn end(mut self) -> Outcome<Vec<String>> {
         if let Some(process) = self.child.id().and_then(Process::running) {
             process.end(carecord::process::End::Gracefully);
         }
         self.child.wait().await.map_err(|error| Failure::new(Code::Short, error))?;
-        let text = carecord::state::read_text(&self.out)?;
-        // A call that another thread's call interrupts fills two lines; the second says "resumed".
-        let begun = |line: &&str| line.contains("sync(") && !line.contains("resumed");
-        // The node's probe of its disk syncs a file without a name.
-        let is_of_data = |line: &&str| !line.contains("(deleted)");
-        Ok(text.lines().filter(begun).filter(is_of_data).count() as u64)
+        synced_files(&self.out)
     }
+}
+
+/// The file of each sync in the output of strace.
+pub(super) fn synced_files(trace: &Path) -> Outcome<Vec<String>> {
+    let text = carecord::state::read_text(trace)?;
+    // A call that another thread's call interrupts fills two lines; the second says "resumed".
+    let begun = |line: &&str| line.contains("sync(") && !line.contains("resumed");
+    // The node's probe of its disk syncs a file without a name.
+    let is_of_data = |line: &&str| !line.contains("(deleted)");
+    let file = |line: &str| line.split(['<', '>']).nth(1).unwrap_or_default().to_owned();
+    Ok(text.lines().filter(begun).filter(is_of_data).map(file).collect())
 }
