@@ -144,7 +144,7 @@ pub(super) struct Raft {
     pub(super) tick_ms: Option<Spanned<i64>>,
     /// Ticks without a heartbeat after which a follower starts an election. Default: `10`.
     pub(super) election_ticks: Option<Spanned<i64>>,
-    /// Ticks between two heartbeats of the leader. Default: `1`.
+    /// Ticks between two heartbeats of the leader. An idle channel sends fewer, but at least three in `election_ticks`. Default: `1`.
     pub(super) heartbeat_ticks: Option<Spanned<i64>>,
     /// Maximum blocks that are proposed and not yet committed. Default: `5`.
     pub(super) max_inflight_blocks: Option<Spanned<i64>>,
