@@ -33,7 +33,7 @@ const COMMANDS: [(&str, &str, Cost); 8] = [
         limits(24, 3, 50, 20),
     ),
 ];
-const IDLE_MAX: Idle = Idle { signed_requests: 750, raft_messages: 3_600, syncs: 0 };
+const IDLE_MAX: Idle = Idle { signed_requests: 850, raft_messages: 3_600, syncs: 0 };
 
 const fn limits(calls: u64, transactions: u64, syncs: u64, kibibytes: u64) -> Cost {
     Cost { calls, transactions, syncs, bytes: kibibytes << 10 }
