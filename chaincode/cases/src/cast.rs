@@ -37,7 +37,7 @@ enum Place {
 }
 
 /// The parts of a cast: name, role, place.
-const PARTS: [(&str, &str, Place); 20] = [
+const PARTS: [(&str, &str, Place); 21] = [
     ("hospital-admin", "hospital-admin", Place::Home),
     ("visited-admin", "hospital-admin", Place::Visited),
     ("insurer-admin", "hospital-admin", Place::Insurer),
@@ -56,6 +56,8 @@ const PARTS: [(&str, &str, Place); 20] = [
     ("returned", "patient", Place::Home),
     // The same for the guardian.
     ("successor", "patient", Place::Home),
+    // Registered last, together with their encryption key.
+    ("newcomer", "patient", Place::Home),
     ("storage-provider", "storage-provider", Place::Home),
     ("keeper-insurer", "storage-provider", Place::Insurer),
     ("keeper-research", "storage-provider", Place::Research),

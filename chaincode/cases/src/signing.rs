@@ -59,6 +59,15 @@ impl Cast {
                "signature": self.sign(part, &keys::replacement_statement(CHANNEL, &id, &hash))})
     }
 
+    /// The argument of `homes:RegisterPatients`.
+    pub(crate) fn new_patients(&mut self) -> Value {
+        let id = Id::new(self.new_id("newcomer's id")).expect("a person's id");
+        let Ok(newcomer) = self.actor("newcomer") else { return Value::Null };
+        let (registration, _) = signed(newcomer, &id, 1, None);
+        let public_key = STANDARD.encode(&newcomer.caller.public_key);
+        json!([{"id": id, "publicKey": public_key, "registration": registration}])
+    }
+
     fn network(&self) -> String {
         let id = self.known("network").and_then(Id::new);
         id.map_or_else(String::new, |id| network_name(CHANNEL, &id))

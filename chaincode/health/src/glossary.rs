@@ -191,6 +191,7 @@ fn limits() -> Vec<(&'static str, i64)> {
         approval: OBJECTION_SECONDS, SECRET_SECONDS_MAX, ATTACHMENT_BYTES_MAX;
         closure: FINAL_REPORT_SECONDS, REFILED_AT_ONCE;
         office: OFFICERS_MAX, KEYS_MAX, NAMED_RECORDS_MAX;
+        homes: NEW_PATIENTS_MAX;
         passport: REVOKED_MAX;
         links: RECORDS_MAX, LINKS_MAX, OPENINGS_MAX, SECONDS_MAX;
         questions: HOSPITALS_MAX, BUDGET_MAX, CELLS_MAX, SEALED_BYTES_MAX;

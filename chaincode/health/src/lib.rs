@@ -54,6 +54,7 @@ pub mod policy;
 pub mod questions;
 mod record_limits;
 pub mod records;
+pub mod relations;
 pub mod research;
 mod routing;
 mod state_keys;

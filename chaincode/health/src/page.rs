@@ -16,6 +16,8 @@ pub const PAGE_MAX: u32 = 100;
 /// Most entries of a list that is needed whole, and how many of them are read at once.
 pub(crate) const WHOLE_MAX: usize = 100_000;
 const WHOLE_AT_ONCE: usize = 10_000;
+/// No id comes after it. In a bookmark, it ends the entries of one patient.
+pub(crate) const LAST_ID: &str = "ffffffffffffffffffffffffffffffff";
 /// No transaction has a later time, in seconds since 1970.
 const END_OF_TIME: u64 = 1 << 38;
 

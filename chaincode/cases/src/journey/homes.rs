@@ -21,6 +21,8 @@ pub(super) fn open(play: &mut Play<'_>) -> Result<(), String> {
     play.by("hospital-admin")
         .own()
         .call("homes:RegisterPatient", |c| args![c.new_id("resident"), c.commitment()])?;
+    play.by("hospital-admin").own().call("homes:RegisterPatients", |c| args![c.new_patients()])?;
+    play.by("hospital-admin").own().call("homes:Unrelated", |_| args![json!([])])?;
     play.by("officer")
         .colleagues(&["hospital-admin"])
         .also(&["hospital-admin"])

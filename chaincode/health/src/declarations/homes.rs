@@ -6,10 +6,10 @@ use super::Audit::{Query, Unlogged};
 use super::Reason::{NoChangeOfRights, NoPatient};
 use super::declare;
 use crate::common_events::SUBJECT_REGISTERED;
-use crate::error::{ABSENT, LIMIT, ORG, PERSON, STATE, TAKEN};
+use crate::error::{ABSENT, LIMIT, ORG, PERSON, PROOF, STATE, TAKEN};
 use crate::homes::route::Route::{Any, Main};
-use crate::homes::{notices, objects, registry, witnesses};
-use crate::lookup;
+use crate::homes::{new_patients, notices, objects, registry, witnesses};
+use crate::{lookup, relations};
 
 declare! {
     contract homes: "hospitals' home channels, and the patients whose care is on them";
@@ -22,12 +22,21 @@ declare! {
         errors: [ORG, ABSENT, STATE, codes::VALUE],
     }
 
-    submit RegisterPatient(subjectId, keyHash) => registry::register_patient {
+    submit RegisterPatient(subjectId, keyHash) => new_patients::register_one {
         description: "registers a patient of a hospital with a home channel: call it there first, then on the main channel",
         roles: [Admin],
         route: Any,
         audit: Unlogged(NoChangeOfRights),
         errors: [ORG, STATE, TAKEN],
+        events: [SUBJECT_REGISTERED],
+    }
+
+    submit RegisterPatients(patients) => new_patients::register_many {
+        description: "registers up to 100 such patients with their encryption keys, all or none. Only a call for one patient has an event",
+        roles: [Admin],
+        route: Any,
+        audit: Unlogged(NoChangeOfRights),
+        errors: [ORG, STATE, TAKEN, PROOF, codes::VALUE],
         events: [SUBJECT_REGISTERED],
     }
 
@@ -100,6 +109,14 @@ declare! {
         route: Main,
         audit: Query,
         errors: [PERSON],
+    }
+
+    evaluate Unrelated(permissions) => relations::unrelated {
+        description: "says which of the caller's organisation's people have no permit and no open referral on this channel, if they have signed a permission to ask",
+        roles: [Admin],
+        route: Any,
+        audit: Query,
+        errors: [ORG, LIMIT, codes::VALUE],
     }
 
     evaluate Find(kind, prefix, digest) => objects::find {

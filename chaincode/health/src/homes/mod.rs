@@ -2,7 +2,8 @@
 //!
 //! | module | job |
 //! |---|---|
-//! | `registry` | which hospitals have a home channel, and registering their patients |
+//! | `registry` | which hospitals have a home channel, and which patients are on it |
+//! | `new_patients` | registering those patients |
 //! | `witnesses` | replacing a witness |
 //! | `notices` | what the holders' hosts tell each other |
 //! | `placement` | refuses calls about a person on the wrong channel |
@@ -17,6 +18,7 @@ pub(crate) mod attested;
 pub(crate) mod confirmed;
 pub(crate) mod main_rows;
 pub(crate) mod model;
+pub(crate) mod new_patients;
 pub(crate) mod notices;
 pub(crate) mod objects;
 pub(crate) mod placement;
@@ -28,6 +30,7 @@ pub(crate) mod view;
 pub(crate) mod witnesses;
 
 pub use model::{FormerWitness, Home, WITNESSES, WitnessReplacement};
+pub use new_patients::{NEW_PATIENTS_MAX, NewPatient};
 pub use notices::HomeNotice;
 pub use objects::Probe;
 pub use route::{List, MAIN_ONLY, Target};

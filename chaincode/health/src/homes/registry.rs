@@ -2,13 +2,13 @@
 
 use carecord_chaincode::{Context, ContractError, codes};
 
-use super::model::{Home, WITNESSES, any_open_key, hashes_key};
+use super::model::{Home, WITNESSES, any_open_key};
 use super::notices;
 use crate::{
-    circle, consent, error, home, identity,
-    ids::{Id, KeyHash, MspId},
-    page, person, policy, state_keys,
-    vocabulary::{OrgKind, Role},
+    circle, error, home,
+    ids::{Id, MspId},
+    page, person, state_keys,
+    vocabulary::OrgKind,
 };
 
 /// `Agree(hospital, witnesses)`: idempotent. The hospital can name other witnesses until the channel exists.
@@ -73,43 +73,6 @@ pub(super) fn not_proposed() -> ContractError {
     error::ABSENT.because("the hospital has not proposed this to the caller")
 }
 
-/// `RegisterPatient(subjectId, keyHash)`.
-pub(crate) fn register_patient(
-    context: &mut Context<'_>,
-    id: Id,
-    key_hash: KeyHash,
-) -> Result<(), ContractError> {
-    let hospital = person::admin_org_of(context, OrgKind::Hospital)?.msp;
-    let channel = home::name(main_channel(context), hospital.as_str());
-    if !context.get::<Home>(&Home::key(&channel))?.is_some_and(|it| it.is_open()) {
-        return Err(error::STATE.because("the caller's hospital has no open home channel"));
-    }
-    if context.channel_id() == channel {
-        return prepare(context, &hospital, &id);
-    }
-    identity::person::register(context, id.clone(), key_hash, Role::Patient, hospital.clone())?;
-    context.put(&state_keys::home_of(&id), &channel)?;
-    policy::protect_movable(
-        context,
-        &hospital,
-        &[state_keys::home_of(&id), state_keys::identity::subject(&id)],
-    )
-}
-
-/// Creates the patient's keys that cannot change without the hospital. Whatever they held before the registration is discarded.
-fn prepare(context: &mut Context<'_>, hospital: &MspId, id: &Id) -> Result<(), ContractError> {
-    if person::stored(context, id)?.is_some() {
-        return Err(error::TAKEN.because("the subject id is taken").at("/subjectId"));
-    }
-    let (epoch, hashes) = (consent::keys::epoch(id), hashes_key(id));
-    // These reads invalidate a delayed duplicate, which would otherwise reset both keys.
-    context.bytes(&epoch)?;
-    context.bytes(&hashes)?;
-    context.put(&epoch, &0_u64)?;
-    context.put(&hashes, &Vec::<String>::new())?;
-    policy::protect(context, hospital, &[epoch, hashes])
-}
-
 /// `List()`.
 pub(crate) fn list(context: &mut Context<'_>) -> Result<Vec<Home>, ContractError> {
     Ok(list_all(context)?.into_iter().filter(Home::is_open).collect())
@@ -148,6 +111,6 @@ pub(crate) fn channel_of(context: &mut Context<'_>, patient: Id) -> Result<Strin
     Ok(home.unwrap_or_else(|| main_channel(context).to_owned()))
 }
 
-fn main_channel<'a>(context: &'a Context<'_>) -> &'a str {
+pub(super) fn main_channel<'a>(context: &'a Context<'_>) -> &'a str {
     home::parent(context.channel_id()).unwrap_or_else(|| context.channel_id())
 }

@@ -66,23 +66,32 @@ fn install(
     put(context, subject, key, event)
 }
 
-pub(super) fn hash_of(public_key: &[u8]) -> KeyHash {
+pub(crate) fn hash_of(public_key: &[u8]) -> KeyHash {
     KeyHash::new(hex::encode(Sha256::digest(public_key))).expect("a SHA-256 in hex")
 }
 
 /// Makes `key` the person's encryption key.
 pub(super) fn put(
     context: &mut Context<'_>,
-    mut subject: Subject,
+    subject: Subject,
     key: EncryptionKey,
     event: &str,
 ) -> Result<(), ContractError> {
     let KeyRegistration { kid, previous, seq, .. } = key.registration.clone();
     let change = KeyChange { subject: subject.id.clone(), kid, previous, seq };
-    context.put(&state_keys::identity::encryption_key(&subject.id, seq), &key)?;
-    subject.encryption_key = Some(key);
-    context.put(&state_keys::identity::subject(&subject.id), &subject)?;
+    store(context, subject, key)?;
     context.event(event, &change)
+}
+
+/// The same without an event.
+pub(crate) fn store(
+    context: &mut Context<'_>,
+    mut subject: Subject,
+    key: EncryptionKey,
+) -> Result<(), ContractError> {
+    context.put(&state_keys::identity::encryption_key(&subject.id, key.registration.seq), &key)?;
+    subject.encryption_key = Some(key);
+    context.put(&state_keys::identity::subject(&subject.id), &subject)
 }
 
 /// The key that follows on `current` in the owner's chain, if the caller has signed it properly.
@@ -97,7 +106,7 @@ pub(crate) fn successor(
 }
 
 /// The same for any signer, given by its SubjectPublicKeyInfo.
-pub(super) fn signed_by(
+pub(crate) fn signed_by(
     context: &mut Context<'_>,
     owner: &Id,
     current: Option<&EncryptionKey>,

@@ -87,7 +87,20 @@ pub(crate) fn register_member(
     Ok(register(context, id, key_hash, role, org.msp)?.into())
 }
 
-pub(crate) fn register(
+fn register(
+    context: &mut Context<'_>,
+    id: Id,
+    key_hash: KeyHash,
+    role: Role,
+    msp: MspId,
+) -> Result<Subject, ContractError> {
+    let subject = store(context, id.clone(), key_hash, role, msp)?;
+    context.event(SUBJECT_REGISTERED, &SubjectChange { subject: id, active: true })?;
+    Ok(subject)
+}
+
+/// Writes a new person's rows, without an event.
+pub(crate) fn store(
     context: &mut Context<'_>,
     id: Id,
     key_hash: KeyHash,
@@ -115,7 +128,6 @@ pub(crate) fn register(
     context.put(&keys::subject(&id), &subject)?;
     context.put(&keys::key_ref(&key_hash), &id)?;
     context.put(&keys::member(&msp, &id), &role)?;
-    context.event(SUBJECT_REGISTERED, &SubjectChange { subject: id, active: true })?;
     Ok(subject)
 }
 

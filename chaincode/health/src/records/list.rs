@@ -13,7 +13,7 @@ use crate::consent::{Grant, lookup};
 use crate::ids::Id;
 use crate::keys::is_office;
 use crate::model::{Record, Subject};
-use crate::page::{self, PAGE_MAX, Page};
+use crate::page::{self, LAST_ID, PAGE_MAX, Page};
 use crate::state_keys::records as keys;
 use crate::vocabulary::{Decision, Effect, Purpose, Verb};
 use crate::{error, office, person};
@@ -22,8 +22,6 @@ use crate::{error, office, person};
 pub(super) const SCAN_MAX: usize = 10_000;
 /// Most patients that one call looks at. Each takes several range queries, which a peer limits.
 const PATIENTS_MAX: usize = 200;
-/// No id comes after it.
-const LAST_ID: &str = "ffffffffffffffffffffffffffffffff";
 
 /// A reader's way through other people's records, for one page.
 struct Scan {

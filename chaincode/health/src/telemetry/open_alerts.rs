@@ -6,14 +6,11 @@ use crate::{
     consent::lists::granting_patient,
     ids::Id,
     model::Subject,
-    page::{self, PAGE_MAX, Page},
+    page::{self, LAST_ID, PAGE_MAX, Page},
     person,
     telemetry::{links, model::Alert, store},
     vocabulary::Verb,
 };
-
-/// In a bookmark, it comes after everything of one patient.
-const LAST_ID: &str = "ffffffffffffffffffffffffffffffff";
 
 json_object! {
     /// An alert that nobody has acknowledged.

@@ -1,6 +1,8 @@
 //! Hospital A's home channel, with the insurer and the research institute as witnesses. Hospital B's doctor visits.
 
 mod designations;
+mod new_patients;
+mod polls;
 mod relations;
 mod routing;
 

@@ -30,8 +30,8 @@ export const FUNCTIONS = {
     evaluate: "GetPolicies GetSettings Campaign Permissions",
   },
   homes: {
-    submit: "Agree RegisterPatient ReplaceWitness FinishReplacement Post",
-    evaluate: "Notices Residents ListAll List ChannelOf Lookup Find",
+    submit: "Agree RegisterPatient RegisterPatients ReplaceWitness FinishReplacement Post",
+    evaluate: "Notices Residents ListAll List ChannelOf Lookup Unrelated Find",
   },
   identity: {
     submit: "RegisterOrg RegisterPatient RegisterPractitioner RegisterMember Suspend Reinstate UpsertProfile RegisterKey RotateKey ReplaceKey RevokeKey NameEmergency ApproveEmergency NameDowntimeReader ApproveDowntimeReader EndEmergency ApplyReview RegisterCustodian AddGuardian ApproveGuardian AcceptGuardian EndGuardian ProveGuardianship ActFor SetRecovery StartRecovery VoteRecovery ApproveRecovery VetoRecovery ConfirmRecovery FinishRecovery AttestProvider DisputeAttestation AskVerification SettleVerification SetContact ConfirmPatient UnconfirmPatient RecordSignOuts",
@@ -80,7 +80,7 @@ export const FUNCTIONS = {
 };
 
 export const ROUTES = [
-  { route: {"by":"any"}, names: "appointments:PublishSlots appointments:Request appointments:FreezeBatch appointments:Stats appointments:OfferSlots appointments:ListExpected homes:RegisterPatient homes:ChannelOf homes:Find identity:Orgs identity:Me identity:Get identity:Keys identity:Custodian identity:Emergency identity:ConfirmRecovery identity:Confirmations moves:LastEnded moves:Export moves:Freeze moves:Prepare moves:Imported moves:Import moves:Accept passport:Lapsed records:SetFeed" },
+  { route: {"by":"any"}, names: "appointments:PublishSlots appointments:Request appointments:FreezeBatch appointments:Stats appointments:OfferSlots appointments:ListExpected homes:RegisterPatient homes:RegisterPatients homes:ChannelOf homes:Unrelated homes:Find identity:Orgs identity:Me identity:Get identity:Keys identity:Custodian identity:Emergency identity:ConfirmRecovery identity:Confirmations moves:LastEnded moves:Export moves:Freeze moves:Prepare moves:Imported moves:Import moves:Accept passport:Lapsed records:SetFeed" },
   { route: {"argument":0,"by":"object","kind":"slot"}, names: "appointments:WithdrawSlot" },
   { route: {"argument":0,"by":"object","kind":"request"}, names: "appointments:Amend appointments:Cancel" },
   { route: {"argument":1,"by":"object","kind":"slot"}, names: "appointments:Claim appointments:ClaimBecause appointments:Book" },

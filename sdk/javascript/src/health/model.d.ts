@@ -574,6 +574,8 @@ export interface Contracts {
     agree(hospital: string, witnesses: string[]): Promise<Home>;
     /** Registers a patient of a hospital with a home channel: call it there first, then on the main channel. For hospital-admin. */
     registerPatient(subjectId: string, keyHash: string): Promise<void>;
+    /** Registers up to 100 such patients with their encryption keys, all or none. Only a call for one patient has an event. For hospital-admin. */
+    registerPatients(patients: NewPatient[]): Promise<void>;
     /** Agrees to replace a witness, first as the hospital and then as the new witness and the one that stays. For hospital-admin. */
     replaceWitness(hospital: string, old: string, new_: string): Promise<Home>;
     /** Reports as a new witness that its vault is filled, and how many items it could not recover. For hospital-admin. */
@@ -592,6 +594,8 @@ export interface Contracts {
     channelOf(patientId: string): Promise<string>;
     /** Returns the caller's registration, the open home channels, a patient's channel, and a record's channel if this peer can tell. Name a record only to a peer of your own organisation. For patient, practitioner, insurer, researcher, auditor, device, storage-provider, regulator. */
     lookup(patientId: string, recordId?: string): Promise<Lookup>;
+    /** Says which of the caller's organisation's people have no permit and no open referral on this channel, if they have signed a permission to ask. For hospital-admin. */
+    unrelated(permissions: HomesPermission[]): Promise<Unrelated>;
     /** Returns a proof if this channel has the object whose id matches a prefix and a hash. For any member. */
     find(kind: string, prefix: string, digest: string): Promise<string | null>;
   };
@@ -1757,6 +1761,12 @@ export type HomeNotice = {
   text: string;
   topic: string;
 };
+export type HomesPermission = {
+  publicKey: string;
+  signature: string;
+  subject: string;
+  until: number;
+};
 export type Instalment = {
   amount: number;
   due: number;
@@ -2153,6 +2163,11 @@ export type NewOfficeRequest = {
   patient: string;
   reason: string;
   records: string[];
+};
+export type NewPatient = {
+  id: string;
+  publicKey: string;
+  registration: KeyRegistration;
 };
 export type NewPaymentPlan = {
   claims: string[];
@@ -3015,6 +3030,10 @@ export type TransferFrom = {
   currency: Currency;
   from: string;
   to: string;
+};
+export type Unrelated = {
+  lastMove: string;
+  people: string[];
 };
 export type UnsettledPayee = {
   overpaid: boolean;

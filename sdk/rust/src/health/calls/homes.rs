@@ -21,6 +21,14 @@ pub fn register_patient(subject_id: &model::ids::Id, key_hash: &model::ids::KeyH
     Call::submit("homes:RegisterPatient", vec![encode(subject_id), encode(key_hash)])
 }
 
+/// Registers up to 100 such patients with their encryption keys, all or none. Only a call for one patient has an event.
+///
+/// Roles: `hospital-admin`.
+/// The call submits `homes:RegisterPatients`.
+pub fn register_patients(patients: &[model::homes::NewPatient]) -> Call<()> {
+    Call::submit("homes:RegisterPatients", vec![encode(patients)])
+}
+
 /// Agrees to replace a witness, first as the hospital and then as the new witness and the one that stays.
 ///
 /// Roles: `hospital-admin`.
@@ -88,6 +96,14 @@ pub fn channel_of(patient_id: &model::ids::Id) -> Call<String> {
 /// The call evaluates `homes:Lookup`.
 pub fn lookup(patient_id: &model::ids::Id, record_id: Option<&model::ids::Id>) -> Call<model::lookup::Lookup> {
     Call::evaluate("homes:Lookup", vec![encode(patient_id), encode(record_id)])
+}
+
+/// Says which of the caller's organisation's people have no permit and no open referral on this channel, if they have signed a permission to ask.
+///
+/// Roles: `hospital-admin`.
+/// The call evaluates `homes:Unrelated`.
+pub fn unrelated(permissions: &[model::relations::Permission]) -> Call<model::relations::Unrelated> {
+    Call::evaluate("homes:Unrelated", vec![encode(permissions)])
 }
 
 /// Returns a proof if this channel has the object whose id matches a prefix and a hash.
