@@ -2,6 +2,7 @@
 //! and the result.
 
 mod line;
+mod overtaken;
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;

@@ -5,6 +5,7 @@ import { readFileSync } from "node:fs";
 import { after, describe, test } from "node:test";
 import { atPlan, handIn, readPlans } from "../src/claims/index.js";
 import { unreachable } from "../src/error.js";
+import { call } from "../src/health/contracts.js";
 import { all, connect, Portal, randomId, textOf, utf8 } from "../src/index.js";
 import { shareByLink } from "../src/link/index.js";
 import { fromFolder } from "../src/node/index.js";
@@ -394,4 +395,29 @@ test("both SDKs store a message only while a grant lets its author write", async
   await patient.consent.endAccess(doctorA.id);
   await refused();
   assert.equal((await chartOf(patient)).length, 2);
+});
+
+test("an access that a revocation overtakes is decided again", async () => {
+  const patient = await newPatient();
+  const record = await patient.records.add(utf8("letter"), { card: { title: "Letter" } });
+  const own = await patient.consent.give(terms(doctorA));
+  const revoke = async (grant) => {
+    const { knownAt } = await patient.gateway.submit(call("consent:Revoke", [grant.id]));
+    await Promise.all(record.keepers.map(knownAt));
+  };
+  /** The grant is revoked after the doctor's first transaction, and before the vault requests that follow it. */
+  const overtakenBy = (grant) => {
+    let revoking;
+    return through(doctorA, async (method, send) => {
+      if (method.includes("Vault/")) await revoking;
+      const sending = send();
+      if (method.endsWith("/Submit")) revoking ??= sending.then(() => revoke(grant));
+      return sending;
+    });
+  };
+  const another = () => patient.consent.give(terms(specialist));
+  assert.equal(await read(await overtakenBy(await another()), record), "letter");
+  const [listed] = await (await overtakenBy(await another())).records.withCards([record], "TREAT");
+  assert.equal(listed.card.title, "Letter");
+  await assert.rejects(read(await overtakenBy(own), record), { code: "CR-VLT-031", class: "PERMISSION_DENIED" });
 });

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::SeqCst};
 use std::task::{Context, Poll};
 
 use carecord::session::Session;
@@ -11,6 +11,7 @@ use carecord_sdk::Gateway;
 use carecord_sdk::health::Person;
 use carecord_sdk::vault::PeerAt;
 use carecord_sdk::wrap::EncryptionKey;
+use tokio::sync::{Notify, RwLock};
 use tonic::Status;
 use tonic::body::Body;
 use tonic::codegen::http::{Request, Response};
@@ -30,6 +31,10 @@ struct Counts {
     calls: AtomicUsize,
     /// How many requests arrive. The answer to the last one is lost.
     arriving: AtomicUsize,
+    has_submitted: AtomicBool,
+    /// Requests to the vaults that follow a transaction wait while this is locked for writing.
+    vaults: RwLock<()>,
+    is_waiting: Notify,
 }
 
 #[derive(Clone)]
@@ -73,6 +78,28 @@ impl Line {
         self.counts.arriving.store(number, SeqCst);
     }
 
+    /// Runs `access`, and holds the vault requests after its transaction back until `between` has run.
+    pub(super) async fn overtaking<T>(
+        &self,
+        access: impl Future<Output = T>,
+        between: impl Future<Output = ()>,
+    ) -> T {
+        self.cut_at(usize::MAX);
+        self.counts.has_submitted.store(false, SeqCst);
+        let held = self.counts.vaults.write().await;
+        let is_waiting = self.counts.is_waiting.notified();
+        let overtake = async {
+            is_waiting.await;
+            between.await;
+        };
+        let mut access = std::pin::pin!(access);
+        tokio::select! {
+            _ = &mut access => panic!("the access has ended without the vaults"),
+            () = overtake => drop(held),
+        }
+        access.await
+    }
+
     pub(super) fn was_cut(&self) -> bool {
         self.counts.calls.load(SeqCst) >= self.counts.arriving.load(SeqCst)
     }
@@ -90,7 +117,14 @@ impl Service<Request<Body>> for Proxy {
     fn call(&mut self, request: Request<Body>) -> Self::Future {
         let number = self.counts.calls.fetch_add(1, SeqCst) + 1;
         let (arriving, mut peer) = (self.counts.arriving.load(SeqCst), self.peer.clone());
+        let counts = Arc::clone(&self.counts);
         Box::pin(async move {
+            let path = request.uri().path();
+            counts.has_submitted.fetch_or(path.ends_with("/Submit"), SeqCst);
+            if path.contains("Vault/") && counts.has_submitted.load(SeqCst) {
+                counts.is_waiting.notify_waiters();
+                drop(counts.vaults.read().await);
+            }
             if number <= arriving {
                 std::future::poll_fn(|context| peer.poll_ready(context)).await.unwrap();
                 let answer = peer.call(request).await;

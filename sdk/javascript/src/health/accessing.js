@@ -1,10 +1,28 @@
 // An access and the vault requests that rest on it travel side by side (decision 77).
 
+import { hasCode } from "../error.js";
 import { started } from "../wire/patience.js";
 import { call, parsed } from "./contracts.js";
 
 /** @import { Submission } from "../submission.js" */
 /** @import { Caller } from "./caller.js" */
+
+/** How often an access is made, if a revocation or a new version overtakes each one. The vaults refuse such an access. */
+const TRIES = 3;
+
+/**
+ * Repeats an access that the vaults refuse, if it has been overtaken. The ledger then decides anew.
+ * @template T @param {() => Promise<T>} access @param {() => Promise<boolean>} isOvertaken
+ */
+export async function unlessOvertaken(access, isOvertaken) {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await access();
+    } catch (error) {
+      if (tries === TRIES || !hasCode(error, "CR-VLT-031") || !(await isOvertaken())) throw error;
+    }
+  }
+}
 
 /**
  * Submits an access and starts `fetch` with its endorsed answer. It resolves when the access is valid, and `fetched` may still

@@ -5,7 +5,7 @@ import { openCard, sealCard } from "../card.js";
 import { CarecordError, invalid } from "../error.js";
 import { started } from "../wire/patience.js";
 import { unwrapBeginning } from "../wrap.js";
-import { accessing } from "./accessing.js";
+import { accessing, unlessOvertaken } from "./accessing.js";
 import { grouped, idsOf, ownerOf } from "./chart.js";
 import { fromShares, needed } from "./keepers.js";
 import { ABSENT, unlessOlderPeer } from "./refusals.js";
@@ -71,8 +71,10 @@ async function browsed(me, patient, chart, purpose) {
   const ifAny = async () => {
     if (!(await chart.catch(() => [])).length) throw invalid("no record has a title");
   };
-  const access = started(accessing(me, ["records:Browse", patient, purpose], fetch, ifAny));
-  return (await chart).length ? (await access).fetched : [];
+  const look = async () => (await accessing(me, ["records:Browse", patient, purpose], fetch, ifAny)).fetched;
+  // The vaults refuse a committed look for no other reason.
+  const cards = started(unlessOvertaken(look, async () => true));
+  return (await chart).length ? cards : [];
 }
 
 /** The order of the keepers only matters for storing shares. @param {Record[]} records */

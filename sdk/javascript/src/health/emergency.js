@@ -7,20 +7,22 @@ import { wrap } from "../wrap.js";
 import { decrypted, sealedOf } from "./contents.js";
 import { all } from "./contracts.js";
 import { holdersOf } from "./delivery.js";
-import { checkKeepers, needed, pairs, permitted, storeWraps } from "./keepers.js";
+import { checkKeepers, ifPermitted, needed, pairs, storeWraps } from "./keepers.js";
 
+/** @import { Submission } from "../submission.js" */
 /** @import { Caller } from "./caller.js" */
+/** @import { Record } from "./model.js" */
 
-/** Uses the first two custodians' shares whose key decrypts the record. @param {Caller} me @param {Awaited<ReturnType<typeof permitted>>} access */
-export async function withEmergencyShares(me, { record, committed }) {
-  const shares = await me.atVaults(record.keepers, needed(record), committed, (vault) =>
-    vault.release("ReleaseShare", record.id, me.kid, committed.txId),
+/** Uses the first two custodians' shares whose key decrypts the record. @param {Caller} me @param {Record} record @param {Submission} submission of the access */
+export async function withEmergencyShares(me, record, submission) {
+  const shares = await me.atVaults(record.keepers, needed(record), submission, (vault) =>
+    vault.release("ReleaseShare", record.id, me.kid, submission.txId),
   );
   const sealed = await sealedOf(me, record);
   for (const two of pairs(shares)) {
-    const dataKey = await attempt(() => joinReleased(two, record, me.keys[0], committed.txId));
+    const dataKey = await attempt(() => joinReleased(two, record, me.keys[0], submission.txId));
     const content = dataKey && (await attempt(() => decrypted(dataKey, record, sealed)));
-    if (dataKey && content) return { record, committed, dataKey, content };
+    if (dataKey && content) return { dataKey, content };
   }
   throw untrusted("the custodians' shares do not belong together");
 }
@@ -57,7 +59,7 @@ export const reclaimLinked = (me) =>
 
 /** @param {Caller} me @param {string} id */
 async function reclaim(me, id) {
-  const opened = await withEmergencyShares(me, await permitted(me, id, "PATRQT", {}));
+  const opened = await ifPermitted(me, id, "PATRQT", {}, (record, access) => withEmergencyShares(me, record, access));
   await checkKeepers(me, opened.record, "PATRQT");
   await storeWraps(me, opened, [await wrap(opened.dataKey, opened.record, await me.receiver(me.id))]);
 }

@@ -5,8 +5,9 @@ import { custodianId, sealShare } from "../custody.js";
 import { CarecordError, hasCode, untrusted } from "../error.js";
 import { attempt, patiently, started } from "../wire/patience.js";
 import { inShares, join, kidOf, unwrap, wrap } from "../wrap.js";
-import { accessing } from "./accessing.js";
+import { accessing, unlessOvertaken } from "./accessing.js";
 import { sealedOf } from "./contents.js";
+import { call, parsed } from "./contracts.js";
 import { orLost } from "./losses.js";
 import { unlessOlderPeer } from "./refusals.js";
 import { verified } from "./registration.js";
@@ -26,24 +27,44 @@ import { verified } from "./registration.js";
 /** How many of a record's keepers open it. @param {Record} record */
 export const needed = (record) => Math.min(record.keepers.length, NEEDED);
 
-/** Submits the attempt to open a record; a refusal is on the ledger, as a permit is. @param {Caller} me @param {string} id @param {Purpose} purpose @param {Passing} [passing] */
-export const permitted = (me, id, purpose, passing) => ifPermitted(me, id, purpose, passing, async () => ({}));
-
 /**
- * The same, with what `fetch` gets from the vaults meanwhile.
+ * Submits the attempt to open a record, and adds what `fetch` gets from the vaults meanwhile. A refusal is on the ledger, as a permit is.
  * @template T @param {Caller} me @param {string} id @param {Purpose} purpose @param {Passing | undefined} passing
  * @param {(record: Record, submission: Submission) => Promise<T>} fetch
  */
-async function ifPermitted(me, id, purpose, passing, fetch) {
-  const unlessDenied = async (/** @type {Attempt} */ { record }, /** @type {Submission} */ submission) => {
+export function ifPermitted(me, id, purpose, passing, fetch) {
+  /** @type {[string, ...unknown[]]} */
+  const toRead = ["records:OpenAndGet", id, purpose];
+  /** @type {typeof toRead} */
+  const toPass = ["records:OpenToPass", id, purpose, passing?.referral];
+  /** @type {Attempt | undefined} */
+  let last;
+  const unlessDenied = async (/** @type {Attempt} */ answer, /** @type {Submission} */ submission) => {
+    last = answer;
+    const { record } = answer;
     if (record?.id !== id) throw denied(submission.txId);
     return { record, ...(await fetch(record, submission)) };
   };
-  const passed =
-    passing &&
-    (await accessing(me, ["records:OpenToPass", id, purpose, passing.referral], unlessDenied).catch(unlessOlderPeer));
-  const { committed, fetched } = passed ?? (await accessing(me, ["records:OpenAndGet", id, purpose], unlessDenied));
-  return { committed, ...(await fetched) };
+  const once = async () => {
+    const passed = passing && (await accessing(me, toPass, unlessDenied).catch(unlessOlderPeer));
+    const { committed, fetched } = passed ?? (await accessing(me, toRead, unlessDenied));
+    return { ...(await fetched), committed };
+  };
+  return unlessOvertaken(once, () => isOvertaken(me, passing ? toPass : toRead, last));
+}
+
+/**
+ * A vault gives no reason for a refusal. So this asks each holder's peer what it would decide now, which logs nothing.
+ * @param {Caller} me @param {[string, ...unknown[]]} request @param {Attempt} [permit]
+ */
+async function isOvertaken(me, [name, ...args], permit) {
+  if (!permit?.record) return false;
+  const differs = async (/** @type {string} */ org) => {
+    /** @type {Attempt} */
+    const { access } = parsed(await me.gateway.evaluateAt(org, call(name, args)));
+    return access.decision !== "permit" || access.epoch > permit.access.epoch || access.version > permit.access.version;
+  };
+  return (await Promise.all(permit.record.keepers.map((org) => differs(org).catch(() => false)))).includes(true);
 }
 
 /** The ledger denied an access. @param {string} txId */

@@ -11,7 +11,7 @@ import { decrypted } from "./contents.js";
 import { all } from "./contracts.js";
 import { deliver, deliverAside } from "./delivery.js";
 import { reclaimKeys, reclaimLinked, withEmergencyShares } from "./emergency.js";
-import { accessToRead, accessToShare, handOut, permitted } from "./keepers.js";
+import { accessToRead, accessToShare, handOut, ifPermitted } from "./keepers.js";
 import { readableHere } from "./listing.js";
 import { orLost } from "./losses.js";
 import { withReading } from "./reading.js";
@@ -178,9 +178,10 @@ export class Records {
 
   /** @param {string} id */
   async #inEmergency(id) {
-    const access = await permitted(this.#me, id, "ETREAT");
-    const opening = withEmergencyShares(this.#me, access);
-    const { record, content, committed } = await opening.catch(orLost(this.#me, access.record));
+    const me = this.#me;
+    const { record, content, committed } = await ifPermitted(me, id, "ETREAT", undefined, (record, submission) =>
+      withEmergencyShares(me, record, submission).catch(orLost(me, record)),
+    );
     return { record, content, txId: committed.txId };
   }
 }

@@ -11,6 +11,7 @@ use carecord_proto::carecord::vault::{SealedCard, Wrap};
 use futures::{StreamExt, TryStreamExt, stream};
 use tokio::sync::mpsc;
 
+use super::accessing::ACCESS_TRIES;
 use super::chart::kept_by;
 use super::contents::Source;
 use super::quorum::at_keepers;
@@ -167,7 +168,24 @@ impl Person {
         Ok(at_keepers(records, find).await?.into_values().flatten().collect())
     }
 
+    /// The vaults refuse a committed look only if a revocation has overtaken it, so it is then made again.
     async fn browse(
+        &self,
+        patient: &Id,
+        chart: &[Record],
+        purpose: Purpose,
+    ) -> Result<Vec<(Id, Card)>, Error> {
+        let mut tries = 0;
+        loop {
+            tries += 1;
+            match Box::pin(self.browse_once(patient, chart, purpose)).await {
+                Err(error) if error.is_denied() && tries < ACCESS_TRIES => {}
+                cards => return cards,
+            }
+        }
+    }
+
+    async fn browse_once(
         &self,
         patient: &Id,
         chart: &[Record],

@@ -9,6 +9,7 @@ use carecord_health::model::Record;
 use carecord_health::vocabulary::Purpose;
 use futures::FutureExt;
 
+use super::accessing::Wanted;
 use super::reading::FileWriter;
 use super::records::binding;
 use super::storing::Draft;
@@ -53,14 +54,18 @@ impl Person {
         purpose: Purpose,
         sink: impl io::Write,
     ) -> Result<(Record, String), Error> {
-        let (record, tx_id) = self.permitted(record, purpose).await?;
+        let fetch = |record: Record, tx_id: String| async move {
+            let me = &*self.where_permitted(&record).await?;
+            match me.released(&record, &tx_id).await {
+                Ok(key) => Ok((record, key, tx_id)),
+                Err(error) => Err(me.or_lost(&record, error).await),
+            }
+        };
+        let (record, key, tx_id) =
+            self.with_permit(Wanted::to_read(record, purpose), fetch).await?;
         let mut file = FileWriter::new(sink, record.size);
         let me = &*self.where_permitted(&record).await?;
-        let read = match me.released(&record, &tx_id).await {
-            Ok(key) => me.verified_content(&record, &key, &mut file).await,
-            Err(error) => Err(error),
-        };
-        match read {
+        match me.verified_content(&record, &key, &mut file).await {
             Ok(()) => file.finish().map(|()| (record, tx_id)).map_err(Error::File),
             Err(error) => Err(me.or_lost(&record, error).await),
         }

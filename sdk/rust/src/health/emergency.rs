@@ -19,6 +19,7 @@ use carecord_sealing::custody::{NEEDED, Of, Receiver, join_unverified, seal_shar
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 
+use super::accessing::Wanted;
 use super::chart::kept_by;
 use super::identity::verified_key;
 use super::records::{Access, Opened, binding, opened};
@@ -124,7 +125,11 @@ impl Person {
 
     /// Opens a record of a patient for whom the caller broke the glass.
     pub async fn open_in_emergency(&self, record: &Id) -> Result<Opened, Error> {
-        let (record, tx_id) = self.permitted(record, Purpose::EmergencyTreatment).await?;
+        let wanted = Wanted::to_read(record, Purpose::EmergencyTreatment);
+        self.with_permit(wanted, |record, tx_id| self.fetch_in_emergency(record, tx_id)).await
+    }
+
+    async fn fetch_in_emergency(&self, record: Record, tx_id: String) -> Result<Opened, Error> {
         let (me, record, tx_id) = (&*self.at(&record.owner).await?, &record, &tx_id);
         let open = |key| async move {
             opened(

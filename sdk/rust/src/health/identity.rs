@@ -2,6 +2,7 @@
 
 use carecord_health::error::ABSENT;
 use carecord_health::home;
+use carecord_health::homes::NewPatient;
 use carecord_health::identity::PublicSubject;
 use carecord_health::ids::{Id, KeyHash, Kid, MspId};
 use carecord_health::keys::{self, EncryptionKey, KeyRegistration};
@@ -9,7 +10,7 @@ use carecord_health::vocabulary::Role;
 use carecord_proto::hash::sha256;
 use data_encoding::BASE64;
 
-use super::Person;
+use super::{Call, Person};
 use crate::effect::aside;
 use crate::health::calls;
 use crate::vault::Vault;
@@ -33,7 +34,10 @@ pub async fn register_person(
     match register.ignore_result().send_as_routed(admin).await {
         Err(error) if error.is_wrong_channel() && role == Role::Patient => {
             match admin.routed().router {
-                Some(router) => Box::pin(register_at_home(&router.pin(None), id, key)).await,
+                Some(router) => {
+                    Box::pin(on_both(&router.pin(None), calls::homes::register_patient(id, key)))
+                        .await
+                }
                 None => Err(error),
             }
         }
@@ -41,12 +45,20 @@ pub async fn register_person(
     }
 }
 
-/// Prepares the hospital's home channel, and then registers the patient on the main channel. Only the second step takes the id.
-async fn register_at_home(main: &Contract, id: &Id, key: &KeyHash) -> Result<(), Error> {
+/// Registers patients of the administrator's hospital with their encryption keys, all or none.
+///
+/// It takes one transaction on the hospital's home channel and one on the main channel, for up to
+/// [`NEW_PATIENTS_MAX`](carecord_health::homes::NEW_PATIENTS_MAX) patients. A hospital without a home channel uses [`register_person`].
+pub async fn register_patients(admin: &Contract, patients: &[NewPatient]) -> Result<(), Error> {
+    let main = admin.network().contract(admin.chaincode());
+    Box::pin(on_both(&main, calls::homes::register_patients(patients))).await
+}
+
+/// Prepares the hospital's home channel, and then registers on the main channel. Only the second step takes an id.
+async fn on_both(main: &Contract, register: Call<()>) -> Result<(), Error> {
     let gateway = main.network().gateway();
     let channel = home::name(main.network().name(), gateway.signer().msp_id());
     let at_home = gateway.network(&channel).contract(main.chaincode());
-    let register = calls::homes::register_patient(id, key);
     aside(register.send_as_routed(&at_home)).await?;
     register.send_as_routed(main).await
 }
@@ -83,6 +95,13 @@ impl Person {
     pub async fn register_key(&self) -> Result<(), Error> {
         let registration = self.statement(1, None)?;
         self.call(calls::identity::register_key(&registration)).await
+    }
+
+    /// The person as an entry for [`register_patients`], with their signature over their first encryption key.
+    pub fn as_new_patient(&self) -> Result<NewPatient, Error> {
+        let creator = self.gateway().signer().serialized();
+        NewPatient::new(self.id.clone(), &creator, self.statement(1, None)?)
+            .ok_or(Error::Answer("own certificate"))
     }
 
     /// Like [`Self::subject`], but peers of two organisations must give the same answer.

@@ -3,6 +3,7 @@
 //! Place in the flow: on top of [`crate::Contract`] and [`crate::vault::Vault`]. A [`Person`] acts through the gateway of
 //! their home organisation; each record's bytes lie in the vault of the organisation that wrote it.
 
+mod accessing;
 mod agreeing;
 mod appointments;
 mod approvals;
@@ -86,7 +87,7 @@ pub use carecord_health as model;
 pub use directory::{contact_index, locate};
 pub use emergency::Broken;
 pub use ending::{resume, suspend};
-pub use identity::{register_custodian, register_person};
+pub use identity::{register_custodian, register_patients, register_person};
 pub use keeping::{Erased, accept_transfer, move_on};
 pub use lookup::Found;
 pub use methods::*;

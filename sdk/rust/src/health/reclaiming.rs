@@ -5,6 +5,7 @@ use carecord_health::model::Record;
 use carecord_health::vocabulary::Purpose;
 use futures::{FutureExt, StreamExt, TryStreamExt, stream};
 
+use super::accessing::Wanted;
 use super::sharing::RECORDS_AT_ONCE;
 use super::{Person, calls};
 use crate::effect::persist;
@@ -52,15 +53,20 @@ impl Person {
 
     /// Returns the record's id if the vaults do not release its emergency shares.
     async fn reclaim(&self, listed: &Record) -> Result<Option<Id>, Error> {
-        let (record, tx_id) = &self.permitted_to_pass(&listed.id, PURPOSE, "").await?;
-        let check = |key| async move {
-            self.verified_content(record, &key, std::io::sink()).await.map(|()| key)
+        let fetch = |record: Record, tx_id: String| async move {
+            let checked = &record;
+            let check = |key| async move {
+                self.verified_content(checked, &key, std::io::sink()).await.map(|()| key)
+            };
+            let key = self.with_emergency_shares(&record, &tx_id, check).await?;
+            Ok((record, key, tx_id))
         };
-        let key = match self.with_emergency_shares(record, tx_id, check).await {
-            Err(error) if error.is_denied() => return Ok(Some(record.id.clone())),
-            key => key?,
+        let wanted = Wanted::to_pass_on(&listed.id, PURPOSE, "");
+        let (record, key, tx_id) = match self.with_permit(wanted, fetch).await {
+            Err(error) if error.is_denied() => return Ok(Some(listed.id.clone())),
+            fetched => fetched?,
         };
-        self.check_keepers(record, PURPOSE).await?;
-        self.keep_key((record, &key), tx_id).await.map(|()| None)
+        self.check_keepers(&record, PURPOSE).await?;
+        self.keep_key((&record, &key), &tx_id).await.map(|()| None)
     }
 }

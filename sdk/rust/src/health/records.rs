@@ -3,10 +3,10 @@
 use carecord_health::consent::Recipient;
 use carecord_health::ids::Id;
 use carecord_health::model::Record;
-use carecord_health::records::Attempt;
-use carecord_health::vocabulary::{Decision, Purpose};
+use carecord_health::vocabulary::Purpose;
 use carecord_proto::carecord::vault::Wrap;
 
+use super::accessing::Wanted;
 use super::contents::{OTHER_CONTENT, Source, commitment};
 use super::identity::verified_key;
 use super::storing::Draft;
@@ -80,12 +80,14 @@ impl Person {
 
     /// Like [`Person::open_record`], but a file stays within its reading.
     pub(super) async fn open_stored(&self, record: &Id, purpose: Purpose) -> Result<Opened, Error> {
-        let (record, tx_id) = self.permitted(record, purpose).await?;
-        let me = &*self.where_permitted(&record).await?;
-        match futures::try_join!(me.released(&record, &tx_id), me.sealed(&record)) {
-            Ok((key, sealed)) => opened(Access { record, key, tx_id }, &sealed),
-            Err(error) => Err(me.or_lost(&record, error).await),
-        }
+        let fetch = |record: Record, tx_id: String| async move {
+            let me = &*self.where_permitted(&record).await?;
+            match futures::try_join!(me.released(&record, &tx_id), me.sealed(&record)) {
+                Ok((key, sealed)) => opened(Access { record, key, tx_id }, &sealed),
+                Err(error) => Err(me.or_lost(&record, error).await),
+            }
+        };
+        self.with_permit(Wanted::to_read(record, purpose), fetch).await
     }
 
     /// The data key of a record, released as for opening it: for a person's other device, or for a search for keys
@@ -129,55 +131,11 @@ impl Person {
 
     /// Submits `records:Open` and, if it permits, gets the data key released for it.
     pub(super) async fn access(&self, record: &Id, purpose: Purpose) -> Result<Access, Error> {
-        let (record, tx_id) = self.permitted(record, purpose).await?;
-        let key = self.where_permitted(&record).await?.released(&record, &tx_id).await?;
-        Ok(Access { record, key, tx_id })
-    }
-
-    /// Submits `records:Open`; the record and the transaction if the ledger permits it.
-    pub(super) async fn permitted(
-        &self,
-        record: &Id,
-        purpose: Purpose,
-    ) -> Result<(Record, String), Error> {
-        match self.submit_noted(calls::records::open_and_get(record, &purpose)).await {
-            Err(error) if error.is_of_older_peer() => {
-                Box::pin(self.permitted_in_two_calls(record, purpose)).await
-            }
-            attempt => unless_denied(attempt?),
-        }
-    }
-
-    /// The same for a key that is only passed on. `referral` may be empty.
-    pub(super) async fn permitted_to_pass(
-        &self,
-        record: &Id,
-        purpose: Purpose,
-        referral: &str,
-    ) -> Result<(Record, String), Error> {
-        let open = calls::records::open_to_pass(record, &purpose, Id::new(referral).as_ref());
-        match self.submit_noted(open).await {
-            Err(error) if error.is_of_older_peer() => {
-                Box::pin(self.permitted(record, purpose)).await
-            }
-            attempt => unless_denied(attempt?),
-        }
-    }
-
-    async fn permitted_in_two_calls(
-        &self,
-        record: &Id,
-        purpose: Purpose,
-    ) -> Result<(Record, String), Error> {
-        let (access, tx_id) = self.submit_noted(calls::records::open(record, &purpose)).await?;
-        if access.decision != Decision::Permit {
-            return Err(Error::Denied { tx_id });
-        }
-        let record = self.call(calls::records::get(record, &purpose)).await?;
-        if access.data_key.as_ref() != Some(&record.data_key) {
-            return Err(Error::Untrusted("the record changed while it was opened; try again"));
-        }
-        Ok((record, tx_id))
+        let fetch = |record: Record, tx_id: String| async move {
+            let key = self.where_permitted(&record).await?.released(&record, &tx_id).await?;
+            Ok(Access { record, key, tx_id })
+        };
+        self.with_permit(Wanted::to_read(record, purpose), fetch).await
     }
 
     /// One wrap for each reader whose key its owner has signed, see [`wraps_for`].
@@ -194,13 +152,6 @@ impl Person {
             Ok(Wrap { recipient_id: recipient.subject.to_string(), ..wrapped })
         };
         wraps_for(&record.owner, &recipients, wrap_one)
-    }
-}
-
-fn unless_denied((attempt, tx_id): (Attempt, String)) -> Result<(Record, String), Error> {
-    match attempt.record {
-        Some(record) => Ok((record, tx_id)),
-        None => Err(Error::Denied { tx_id }),
     }
 }
 

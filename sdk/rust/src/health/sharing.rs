@@ -11,6 +11,7 @@ use carecord_health::records::OPENED_MAX;
 use carecord_health::vocabulary::{Decision, Effect, Purpose, Verb};
 use futures::{StreamExt, TryStreamExt, stream};
 
+use super::accessing::Wanted;
 use super::chart::{SealTo, kept_by};
 use super::keepers::Under;
 use super::protection::Stored;
@@ -242,10 +243,12 @@ impl Person {
         purpose: Purpose,
         referral: &str,
     ) -> Result<Access, Error> {
-        let (record, tx_id) = self.permitted_to_pass(record, purpose, referral).await?;
-        let key = self.released(&record, &tx_id);
-        let (key, ()) = futures::try_join!(key, self.check_keepers(&record, purpose))?;
-        Ok(Access { record, key, tx_id })
+        let fetch = |record: Record, tx_id: String| async move {
+            let key = self.released(&record, &tx_id);
+            let (key, ()) = futures::try_join!(key, self.check_keepers(&record, purpose))?;
+            Ok(Access { record, key, tx_id })
+        };
+        self.with_permit(Wanted::to_pass_on(record, purpose, referral), fetch).await
     }
 
     /// Wraps the data key of a record that was opened for it to another person's verified key: as its owner, or under a referral

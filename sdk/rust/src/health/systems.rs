@@ -4,6 +4,7 @@ use carecord_health::ids::Id;
 use carecord_health::model::{Record, Version};
 use carecord_health::vocabulary::Purpose;
 
+use super::accessing::Wanted;
 use super::contents::Source;
 use super::storing::Draft;
 use super::{PAGE, Person, Upload, random_id};
@@ -99,6 +100,6 @@ impl Person {
 
     /// Puts one more access to a record on the ledger, and fetches nothing; [`Error::Denied`] if it is not permitted now.
     pub async fn note_access(&self, record: &Id, purpose: Purpose) -> Result<Record, Error> {
-        Ok(self.permitted(record, purpose).await?.0)
+        Ok(self.permitted(Wanted::to_read(record, purpose)).await?.record)
     }
 }
