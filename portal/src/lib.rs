@@ -36,6 +36,7 @@ mod members;
 mod notifications;
 mod onboarding;
 mod passports;
+mod polls;
 mod private_store;
 mod refusal;
 mod relay;
@@ -55,6 +56,7 @@ use axum::middleware::{from_fn, from_fn_with_state};
 use axum::routing::{get, post};
 use carecord_client::error::Outcome;
 use carecord_client::session::Session;
+use carecord_health::homes::NewPatient;
 use carecord_health::ids::{Id, KeyHash};
 use carecord_health::vocabulary::Role;
 use carecord_monitoring::{Registry, operations::Probe};
@@ -81,6 +83,10 @@ pub trait Organisation: Send + Sync + 'static {
     }
     /// Enters a patient on the ledger, unless they are.
     fn enter(&self, session: &Session, id: &Id, key: &KeyHash) -> Outcome<()>;
+    /// Enters a new patient together with their first encryption key, and returns whether it could. If not, [`Self::enter`] follows.
+    fn enter_with_key(&self, _session: &Session, _patient: &NewPatient) -> Outcome<bool> {
+        Ok(false)
+    }
     /// How its nodes and certificates fare.
     fn status(&self, session: &Session) -> Outcome<serde_json::Value>;
 }
@@ -106,6 +112,7 @@ pub struct Portal {
     trust: trust::Published,
     confirmations: confirmations::Confirmations,
     notifications: notifications::Notifications,
+    polls: polls::Polls,
     private_store: private_store::PrivateStore,
     reach: downtime::Reach,
     /// For what blocks.
@@ -144,6 +151,7 @@ impl Portal {
             trust: trust::Published::default(),
             confirmations: confirmations::Confirmations::open(home)?,
             notifications: notifications::Notifications::open(home, sms)?,
+            polls: polls::Polls::default(),
             private_store: private_store::PrivateStore::open(home)?,
             reach: downtime::Reach::default(),
             work: Semaphore::new(limits::WORK),
@@ -191,6 +199,7 @@ impl Portal {
             .route("/api/decide", post(desk::decide))
             .route("/api/status", post(desk::status))
             .route("/api/enter", post(desk::enter))
+            .route("/api/skippable", post(polls::skippable))
             .route("/api/passport", post(passports::register))
             .route("/api/reach", get(downtime::reach))
             .route(carecord_client::downtime::PATH, post(downtime::forward))

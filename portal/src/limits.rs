@@ -39,6 +39,16 @@ pub(crate) const QUESTION_BYTES: usize = 16 << 10;
 pub(crate) const WORK: usize = 256;
 /// When who is turned away should come again.
 pub(crate) const COME_AGAIN_MS: u64 = 1_000;
+/// Users whose polls may skip home channels. Any further user's polls ask every channel.
+pub(crate) const POLLING_USERS: usize = 5_000;
+/// How old the answers may be by which polls skip home channels. A first grant from a distant hospital is noticed that much later.
+pub(crate) const RELATIONS_AGE: Duration = Duration::from_secs(30);
+/// How long one home channel is given for such an answer. All of them together are given twice as long.
+pub(crate) const RELATIONS_TIMEOUT: Duration = Duration::from_secs(2);
+/// Such questions under way at once.
+pub(crate) const RELATIONS_AT_ONCE: usize = 32;
+/// The longest that a user can permit them for.
+pub(crate) const PERMISSION_SECONDS: i64 = 60 * 60;
 /// New accounts for one phone number in 30 days. Families share a phone.
 pub(crate) const ACCOUNTS_PER_NUMBER: usize = 5;
 /// Applications that wait for a registrar.

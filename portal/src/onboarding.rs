@@ -8,13 +8,14 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use carecord_client::clock::now_unix_s;
 use carecord_client::session::Session;
+use carecord_health::homes::NewPatient;
 use carecord_health::ids::{Id, KeyHash};
+use carecord_health::keys::KeyRegistration;
 use carecord_health::vocabulary::Role;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
 use crate::Portal;
-use crate::codes::reference;
 use crate::devices::Token;
 use crate::limits::{APPLICANTS, NAME_LETTERS, RENEWAL_SECONDS, REPLACED_CERTIFICATES};
 use crate::members::{Member, State};
@@ -28,14 +29,28 @@ pub(crate) struct SignUp {
     name: Option<String>,
     /// The recovery phrase's token. Older clients send none.
     recovery: Option<Token>,
+    /// A patient's first encryption key, signed for the reference as their id. Without it the client registers the key afterwards.
+    encryption_key: Option<KeyRegistration>,
 }
 
 /// May be repeated: the key is what counts.
 pub(crate) async fn sign_up(
     Shared(portal): Shared<Arc<Portal>>,
-    Signed(key, asked): Signed<SignUp>,
+    Signed(key, mut asked): Signed<SignUp>,
 ) -> Answer<Json<Member>> {
-    portal.at_work(move |portal| portal.finished(portal.applied(&key, asked)?)).await
+    let registration = asked.encryption_key.take();
+    let work = move |portal: &Portal| {
+        let mut member = portal.applied(&key, asked)?;
+        if let Some(registration) = registration.filter(|_| member.awaits_entry()) {
+            let patient =
+                NewPatient { id: member.id.clone(), public_key: member.spki.clone(), registration };
+            if portal.organisation.enter_with_key(&portal.folder.view().session, &patient)? {
+                member.state = State::Admitted;
+            }
+        }
+        portal.finished(member)
+    };
+    portal.at_work(work).await
 }
 
 /// What a device needs beside the twelve words.
@@ -54,12 +69,13 @@ impl Portal {
         if let Some(known) = self.members.find(&key.hash)? {
             return Ok(known);
         }
-        let SignUp { signup_reference_id, role, name, recovery } = asked;
+        let SignUp { signup_reference_id, role, name, recovery, .. } = asked;
         let name = self.checked(role, name)?;
         let number = self.codes.lock().spend(&signup_reference_id, now_unix_s())?;
         self.members.check_quota(&number)?;
         let member = Member {
-            id: Id::new(reference()).ok_or(Refusal::Broken)?,
+            // The portal drew it at random, and it is spent. So the browser knows the id in time to sign its encryption key.
+            id: Id::new(signup_reference_id).ok_or(Refusal::Broken)?,
             key: key.hash.clone(),
             spki: STANDARD.encode(&key.spki),
             state: State::Waiting,
@@ -102,7 +118,7 @@ impl Portal {
     /// Does what is left: a patient's entry on the ledger, and a certificate for who is admitted.
     pub(crate) fn finished(&self, mut member: Member) -> Answer<Json<Member>> {
         let session = &self.folder.view().session;
-        if (member.role, member.state) == (Role::Patient, State::Waiting) {
+        if member.awaits_entry() {
             self.organisation.enter(session, &member.id, &member.key)?;
             member.state = State::Admitted;
         }
@@ -146,6 +162,13 @@ impl Portal {
         }
         // Read again: a command may have revoked the account before it could see the new certificate.
         stored()
+    }
+}
+
+impl Member {
+    /// A patient needs no approval, and waits only to be entered on the ledger.
+    fn awaits_entry(&self) -> bool {
+        self.role == Role::Patient && self.state == State::Waiting
     }
 }
 

@@ -4,6 +4,7 @@
 //! people; each person registers the encryption key of their wallet themselves.
 
 mod invitation;
+mod new_patients;
 
 use std::future::Future;
 
@@ -28,6 +29,7 @@ use crate::state::{NetworkDir, NetworkFile, UserEntry, alone};
 use crate::wallet::{Wallet, key_hash};
 
 pub use invitation::{Invited, accept, enter_enrolled, invite};
+pub(crate) use new_patients::try_with_keys;
 
 /// The role of who registers an organisation's people.
 pub const REGISTRAR: &str = "hospital-admin";
@@ -141,8 +143,14 @@ pub async fn register_organisations(session: &Session, channel: &str, own: &str)
 
 /// Registers `users` and the encryption keys of their wallets, as far as they are not yet; one result for each.
 pub async fn register(session: &Session, channel: &str, users: &[&UserEntry]) -> Vec<Outcome<()>> {
+    let complete = Box::pin(new_patients::register(session, channel, users)).await;
+    let is_complete = |user: &UserEntry| complete.contains(user.name.as_str());
     let persons = stream::iter(users)
-        .map(|user| enter(session, channel, user))
+        .map(
+            async |user| {
+                if is_complete(user) { Ok(()) } else { enter(session, channel, user).await }
+            },
+        )
         .buffered(IN_FLIGHT)
         .collect::<Vec<_>>()
         .await;
@@ -153,7 +161,10 @@ pub async fn register(session: &Session, channel: &str, users: &[&UserEntry]) ->
     stream::iter(users.iter().zip(persons))
         .map(async |(user, entered)| {
             entered?;
-            if is_registrar(user) { Ok(()) } else { register_key(session, channel, user).await }
+            if is_registrar(user) || is_complete(user) {
+                return Ok(());
+            }
+            register_key(session, channel, user).await
         })
         .buffered(IN_FLIGHT)
         .collect()

@@ -16,8 +16,8 @@ const RECENT_DAYS = 30;
 export const recentFrom = (me) => (Math.floor(me.now() / DAY_SECONDS) - RECENT_DAYS) * DAY_SECONDS;
 
 /** Each patient with a readable record. An entry covers what was stored from its `from` on. @param {Session} me @returns {Promise<(RecentChart & { from: number })[]>} */
-export async function recentCharts(me, from = recentFrom(me)) {
-  const charts = await all(me.contracts.records.listRecentCharts, me.purpose, from).catch(unlessOlderPeer);
+export async function recentCharts(me, from = recentFrom(me), contracts = me.contracts) {
+  const charts = await all(contracts.records.listRecentCharts, me.purpose, from).catch(unlessOlderPeer);
   if (charts) return charts.map((it) => ({ ...it, from }));
   const readable = (await allCharts(me)).filter((it) => it.records > 0);
   return readable.map((it) => ({ ...it, added: it.records, revised: [], from: 0 }));
@@ -33,9 +33,9 @@ export function isListed({ from, added, revised }, records) {
 }
 
 /** All offers to the caller, and at least the answered referrals from that time on. @param {Session} me */
-export function recentReferrals(me, from = recentFrom(me)) {
+export function recentReferrals(me, from = recentFrom(me), contracts = me.contracts) {
   const start = `.${`${from}`.padStart(20, "0")}`;
   const list = (/** @type {string} */ after, /** @type {number} */ limit) =>
-    me.contracts.consent.listReferrals(after || start, limit);
+    contracts.consent.listReferrals(after || start, limit);
   return all(list);
 }

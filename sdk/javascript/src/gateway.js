@@ -49,6 +49,8 @@ export class Gateway {
   router;
   /** The patient or object on whose channel the calls stay. @type {Located | undefined} */
   pinnedTo;
+  /** The home channels that its lists skip, each until the last move differs from the one given. @type {Record<string, string> | undefined} */
+  skippedHomes;
   /** Set on a home channel. @type {Home | undefined} */
   home;
   /** On a home channel, the gateway of the main channel. @type {Gateway | undefined} */

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use carecord_ca::attributes::ROLE;
 use carecord_ca::layout::{OrganisationFolder, Tree};
 use carecord_ca::{Content, Issuing, NodeRole, Purpose, Validity, pseudonym};
+use carecord_health::homes::NewPatient;
 use carecord_health::ids::{Id, KeyHash};
 use carecord_health::vocabulary::Role;
 use carecord_portal::{Config, Organisation};
@@ -45,6 +46,15 @@ impl Issuer {
     pub(super) fn new(config: &Config) -> Self {
         let (organisation, channel) = (config.organisation.clone(), config.channel.clone());
         Self { organisation, channel, runtime: Handle::current(), is_registered: OnceCell::new() }
+    }
+}
+
+impl Issuer {
+    /// Only the first call that succeeds does anything.
+    async fn register_organisations(&self, session: &Session) -> Outcome<()> {
+        let register =
+            || enrolment::register_organisations(session, &self.channel, &self.organisation);
+        self.is_registered.get_or_try_init(register).await.map(drop)
     }
 }
 
@@ -89,11 +99,22 @@ impl Organisation for Issuer {
         root.zip(own).is_some_and(|(root, own)| root.subject != own.issuer)
     }
 
+    fn enter_with_key(&self, session: &Session, patient: &NewPatient) -> Outcome<bool> {
+        let Self { organisation, channel, .. } = self;
+        self.runtime.block_on(async {
+            self.register_organisations(session).await?;
+            let patients = std::slice::from_ref(patient);
+            if !enrolment::try_with_keys(session, channel, organisation, patients).await {
+                return Ok(false);
+            }
+            chain::settle(session, channel).await.map(|()| true)
+        })
+    }
+
     fn enter(&self, session: &Session, id: &Id, key: &KeyHash) -> Outcome<()> {
         let Self { organisation, channel, .. } = self;
         self.runtime.block_on(async {
-            let register = || enrolment::register_organisations(session, channel, organisation);
-            self.is_registered.get_or_try_init(register).await?;
+            self.register_organisations(session).await?;
             let registrar =
                 enrolment::contract(session, session.file().registrar(organisation)?, channel)?;
             enrolment::once(|| register_person(&registrar, id, key, Role::Patient)).await?;

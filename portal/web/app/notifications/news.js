@@ -1,5 +1,6 @@
 // Whether something new has arrived. A patient's news is their feed. For staff it only lists, so that no access is logged.
 
+import { pollingContracts } from "../polling.js";
 import { recentCharts, recentFrom, recentReferrals } from "../recent.js";
 import { all } from "../sdk.js";
 
@@ -36,7 +37,11 @@ function clinicianEvents(me) {
   const versions = new Map();
   const from = recentFrom(me);
   return async () => {
-    const [charts, referrals] = await Promise.all([recentCharts(me, from), recentReferrals(me)]);
+    const contracts = await pollingContracts(me);
+    const [charts, referrals] = await Promise.all([
+      recentCharts(me, from, contracts),
+      recentReferrals(me, recentFrom(me), contracts),
+    ]);
     // A chart that appears without a new record has just been shared.
     const grown = charts.filter(
       (it) => it.versionsByOthers > (versions.get(it.owner) ?? 0) || (!versions.has(it.owner) && it.added === 0),

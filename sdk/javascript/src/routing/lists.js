@@ -20,8 +20,8 @@ import { mainOnly, textsOf } from "./target.js";
 /** The entry of a bookmark that has the result of `moves:LastEnded` from before the first page. No channel has this name. */
 const LAST_MOVE = "_move";
 
-/** @param {Query} query @returns {Promise<Bytes>} */
-export async function spanning(query) {
+/** @param {Query} query @param {Gateway["skippedHomes"]} [skipped] @returns {Promise<Bytes>} */
+export async function spanning(query, skipped = {}) {
   const { router, main, call, list, send } = query;
   const { locator } = router;
   const after = list.bookmark === undefined ? "" : (textsOf(call)[list.bookmark + 1] ?? "");
@@ -35,11 +35,12 @@ export async function spanning(query) {
   const only = list.object && (await locator.locate(main, list.object, { reload: true }));
   if (only) return send(main.on(only), call);
   const own = list.isOwn ? await locator.ofOwnHospital(main, homes) : undefined;
-  const starts = homes.filter((it) => !list.isOwn || it.channel === own?.channel).map((it) => [it.channel, after]);
-  const bookmarks = { [main.transport.channel]: after, ...Object.fromEntries(starts) };
-  const { items, next } = await settled(async () =>
-    joined(query, homes, { ...bookmarks, [LAST_MOVE]: await lastMove(main) }, true),
-  );
+  const { items, next } = await settled(async () => {
+    const move = await lastMove(main);
+    const asked = homes.filter(({ channel }) => (list.isOwn ? channel === own?.channel : skipped[channel] !== move));
+    const starts = [main.transport, ...asked].map(({ channel }) => [channel, after]);
+    return joined(query, asked, { ...Object.fromEntries(starts), [LAST_MOVE]: move }, true);
+  });
   return encoded(list.bookmark === undefined ? items : { items, next });
 }
 

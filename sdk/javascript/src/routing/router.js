@@ -30,7 +30,7 @@ export class Router {
   evaluate(gateway, call, send) {
     const target = targetOf(call, this.#caller);
     return target.by === "list" && !gateway.pinnedTo
-      ? spanning({ router: this, main: gateway.on(), call, list: target, send })
+      ? spanning({ router: this, main: gateway.on(), call, list: target, send }, gateway.skippedHomes)
       : this.#route(gateway, target, call, send);
   }
 

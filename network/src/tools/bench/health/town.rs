@@ -6,11 +6,14 @@ use std::sync::Arc;
 
 use carecord_ca::layout::{OrganisationFolder, Tree};
 use carecord_ca::{KeyKind, Organisation, Validity, pseudonym};
+use carecord_health::homes::NEW_PATIENTS_MAX;
 use carecord_health::ids::{Id, KeyHash};
 use carecord_health::telemetry::model::Tip;
 use carecord_health::vocabulary::{OrgKind, Purpose, Role};
 use carecord_msp::SigningIdentity;
-use carecord_sdk::health::{Peers, Person, random_id, register_org, register_person};
+use carecord_sdk::health::{
+    Peers, Person, random_id, register_org, register_patients, register_person,
+};
 use carecord_sdk::wrap::EncryptionKey;
 use carecord_sdk::{Contract, Error, Network};
 use futures::{StreamExt, TryStreamExt, stream};
@@ -26,6 +29,7 @@ use crate::error::{Failure, Outcome};
 use crate::host::bringup::{load_cas, now_unix_s};
 use crate::output::Output;
 use crate::session::{Session, from_sdk, retry};
+use crate::state::ChannelEntry;
 use crate::tools::bench::Plan;
 use crate::wallet::key_hash_of;
 
@@ -123,7 +127,16 @@ impl Town {
         settle().await?;
         register(session, plan, &registrars, devices.iter().chain(&doctors).collect()).await?;
         let meter = Meter::start(session, plan).await?;
-        register(session, plan, &registrars, patients.iter().collect()).await?;
+        let mut singly = Vec::new();
+        for (number, home) in homes.iter().enumerate() {
+            let own = Vec::from_iter(patients.iter().filter(|new| new.home == number));
+            if home.channel(session, plan).is_some() {
+                register_together(&registrars[number], &own).await?;
+            } else {
+                singly.extend(own);
+            }
+        }
+        register(session, plan, &registrars, singly).await?;
         let (_, registration) = meter.stop().await?;
         step.progress("registered");
 
@@ -249,6 +262,17 @@ async fn register(
     trail::settle(session, plan).await
 }
 
+/// Registers the patients of a home channel with their encryption keys, many in each transaction.
+async fn register_together(registrar: &Contract, patients: &[&Newcomer]) -> Outcome<()> {
+    for some in patients.chunks(NEW_PATIENTS_MAX) {
+        let entries: Result<Vec<_>, Error> =
+            some.iter().map(|new| new.person.as_new_patient()).collect();
+        let entries = entries.map_err(|error| from_sdk(&error))?;
+        once(|| register_patients(registrar, &entries)).await?;
+    }
+    Ok(())
+}
+
 /// Whether an organisation has people who show that it is no hospital.
 fn has_other_trade(session: &Session, organisation: &str) -> bool {
     let other = [Role::Insurer.as_str(), Role::Researcher.as_str()];
@@ -297,9 +321,14 @@ impl Home {
         })
     }
 
-    fn outsiders(&self, session: &Session, plan: &Plan, all: &[Self]) -> Vec<usize> {
+    /// Its home channel, if it has one.
+    fn channel<'a>(&self, session: &'a Session, plan: &Plan) -> Option<&'a ChannelEntry> {
         let name = carecord_health::home::name(&plan.channel, &self.msp_id);
-        let Ok(channel) = session.file().channel(Some(&name)) else { return Vec::new() };
+        session.file().channel(Some(&name)).ok()
+    }
+
+    fn outsiders(&self, session: &Session, plan: &Plan, all: &[Self]) -> Vec<usize> {
+        let Some(channel) = self.channel(session, plan) else { return Vec::new() };
         (0..all.len()).filter(|it| !channel.organisations.contains(&all[*it].name)).collect()
     }
 

@@ -4,7 +4,7 @@ import { grouped, ownerOf } from "../../../../../sdk/javascript/src/health/chart
 import { arrivalsOf } from "../../health/arrivals.js";
 import { withholding } from "../../health/screening.js";
 import { readPrivate, updatePrivate } from "../../private-store.js";
-import { isListed, recentCharts } from "../../recent.js";
+import { isListed, recentCharts, recentFrom } from "../../recent.js";
 import { pendingRequests } from "../../requests/pending.js";
 import { readableOnce } from "../../visits/schedule.js";
 
@@ -19,11 +19,12 @@ const SETTLED_SECONDS = 7 * 86_400;
 /** As many as fit into one private value. */
 const SETTLED_MAX = 18_000;
 
-/** @param {Session} me */
-export function inboxRound(me) {
-  const listing = unsettled(me);
+/** @param {Session} me @param contracts those whose lists tell what has changed */
+export function inboxRound(me, contracts = me.contracts) {
+  const listing = unsettled(me, contracts);
   const requests = listing.then(({ records }) => pendingRequests(me, records));
   return {
+    contracts,
     readable: readableOnce(me),
     records: listing.then((it) => it.records),
     requests,
@@ -34,9 +35,9 @@ export function inboxRound(me) {
   };
 }
 
-/** @param {Session} me */
-async function unsettled(me) {
-  const [charts, stored] = await Promise.all([recentCharts(me), readPrivate(me, SETTLED)]);
+/** @param {Session} me @param {Session["contracts"]} contracts */
+async function unsettled(me, contracts) {
+  const [charts, stored] = await Promise.all([recentCharts(me, recentFrom(me), contracts), readPrivate(me, SETTLED)]);
   const isWhole = !stored?.hasRequests || me.now() > stored.since + SETTLED_SECONDS;
   /** @type {Settled} */
   const { since, digests } = isWhole ? { since: me.now(), digests: [] } : stored;

@@ -8,8 +8,9 @@ import { incompleteNotice } from "../../missing-homes.js";
 import { alertRows } from "../../monitoring/alerts.js";
 import { actions, buttonLink, callout, deferred, faint, panel, rows, tag } from "../../parts.js";
 import { patientLabel } from "../../patient-label.js";
+import { pollingContracts } from "../../polling.js";
 import { readPrivate, updatePrivate } from "../../private-store.js";
-import { recentReferrals } from "../../recent.js";
+import { recentFrom, recentReferrals } from "../../recent.js";
 import { referralRows } from "../../referrals.js";
 import { sentReferrals, sentRows } from "../../referrals-sent.js";
 import { requestList } from "../../requests/inbox.js";
@@ -53,7 +54,7 @@ const PARTS = [
   {
     icon: "pulse",
     title: t("Monitoring alerts"),
-    state: (me) => all(me.contracts.telemetry.listOpenAlerts),
+    state: (_, { contracts }) => all(contracts.telemetry.listOpenAlerts),
     content: (me, { readable }) => listed(alertRows(me, readable), t("No open alerts.")),
   },
   {
@@ -71,7 +72,7 @@ const PARTS = [
   {
     icon: "people",
     title: t("Referrals"),
-    state: (me) => recentReferrals(me),
+    state: (me, { contracts }) => recentReferrals(me, recentFrom(me), contracts),
     content: (me) => listed(referralRows(me), t("No open referrals.")),
   },
   {
@@ -99,7 +100,7 @@ export function page(me) {
     if (!status.isConnected) return;
     const failure = () => tag(t("The inbox could not be updated. It may be out of date."), "warn");
     if (!document.hidden) {
-      const latest = inboxRound(me);
+      const latest = inboxRound(me, await pollingContracts(me));
       filled(status, await Promise.all(parts.map((it) => it.update(latest))).then(checked, failure));
     }
     setTimeout(refresh, REFRESH_MS);

@@ -1,5 +1,6 @@
 // The last step of sign-up: the details with which the account is created, and the recovery phrase.
 
+import { registration } from "../../../../../sdk/javascript/src/health/registration.js";
 import { filled, h } from "../../dom.js";
 import { awaitingApproval, credentialsOf, enrol } from "../../enrolment.js";
 import { choice, form, typedIn } from "../../forms.js";
@@ -8,7 +9,7 @@ import { passkeyProblem } from "../../passkeys.js";
 import { checkPhrase, keepPhrase, phraseFields } from "../../phrase.js";
 import { nameField, profileFields, saveProfile, typedName, typedProfile } from "../../profile.js";
 import { handOver, takeDestination } from "../../return-to.js";
-import { secretsOf } from "../../sdk.js";
+import { encryptionKey, secretsOf, signingKey } from "../../sdk.js";
 import { signIn } from "../../session.js";
 import { go } from "../../shell.js";
 import { staySignedIn } from "../../stay-signed-in.js";
@@ -76,9 +77,16 @@ async function finish(flow, typed) {
   });
 }
 
-/** @param {Flow} flow @param {{ role: string, name?: string }} who */
+/** @param {Flow} flow @param {{ role: string, name?: string, encryption_key?: object }} who */
 const register = async ({ portal, draft }, who) =>
   portal.signUp(draft.reference ?? "", await secretsOf(draft.words), who);
+
+/** The portal registers it with the patient, which saves a transaction. The sign-up's reference becomes their id. @param {Flow} flow */
+async function firstKey({ portal, draft }) {
+  const secrets = await secretsOf(draft.words);
+  const key = await encryptionKey(await secrets.encryption(0));
+  return registration(portal.network.channel, draft.reference ?? "", key.public, await signingKey(secrets.signing));
+}
 
 /** @param {Flow} flow @param {Typed} typed */
 async function applyAsStaff(flow, typed) {
@@ -90,7 +98,7 @@ async function applyAsStaff(flow, typed) {
 /** @param {Flow} flow @param {Typed} typed */
 async function createPatient(flow, typed) {
   const profile = typedProfile(typed);
-  await register(flow, { role: "patient" });
+  await register(flow, { role: "patient", encryption_key: await firstKey(flow) });
   const { me } = await enrol(await credentialsOf(flow.draft.words), typed.has("stays"), flow.draft.token);
   const outcome = await saveProfile(me, profile).then(
     () => t("Your account is ready."),
