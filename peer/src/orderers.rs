@@ -5,6 +5,7 @@
 
 use std::{
     collections::HashMap,
+    hash::{BuildHasher, RandomState},
     sync::Arc,
     time::{Duration, Instant},
 };
@@ -62,6 +63,7 @@ pub(crate) struct Orderers {
     by_channel: PerChannel<Arc<Candidate>>,
     /// By channel, a configuration that the ledger may not have reached yet.
     expected: Mutex<HashMap<String, Bundle>>,
+    preference: RandomState,
 }
 
 /// Streams that wait for the next envelope, the one used last on top.
@@ -99,12 +101,22 @@ impl crate::Peer {
 impl Orderers {
     pub(crate) fn new(identity: Option<TlsIdentity>, configured: Vec<RemoteNode>) -> Self {
         let (dialled, by_channel) = (Dialled::default(), PerChannel::default());
-        Self { identity, configured, dialled, by_channel, expected: Mutex::default() }
+        let preference = RandomState::new();
+        Self { identity, configured, dialled, by_channel, expected: Mutex::default(), preference }
     }
 
     /// The orderers of a channel in random order.
     pub(crate) fn of_channel(&self, bundle: &Bundle) -> Vec<Arc<Orderer>> {
         self.shuffled(bundle).iter().map(|candidate| Arc::clone(&candidate.orderer)).collect()
+    }
+
+    /// The same in an order that differs between peers, but not between this peer's channels.
+    ///
+    /// A peer probes each orderer that it follows. Its channels share those probes if they follow the same one.
+    pub(crate) fn to_follow(&self, bundle: &Bundle) -> Vec<Arc<Orderer>> {
+        let mut orderers = self.of_channel(bundle);
+        orderers.sort_by_cached_key(|orderer| self.preference.hash_one(&orderer.node.address));
+        orderers
     }
 
     /// The same, the leader first as far as is known: who passed an envelope on, and most lately, comes last.

@@ -67,7 +67,7 @@ enum Left {
 pub(crate) async fn pull(peer: Arc<Peer>, channel: Arc<Channel>) {
     let (mut pause, mut was_unreached, mut has_failed) = (PAUSES.0, false, false);
     loop {
-        let orderers = peer.orderers().of_channel(&channel.bundle());
+        let orderers = peer.orderers().to_follow(&channel.bundle());
         if orderers.is_empty() {
             tracing::warn!(channel = channel.id(), "no orderer is known");
         }

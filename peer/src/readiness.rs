@@ -14,6 +14,8 @@ use crate::{chaincode, channel::Channel, membership, peer::Peer, remote::RemoteP
 
 /// The pause between two comparisons.
 const INTERVAL: Duration = Duration::from_secs(1);
+/// The pause between two looks for a first sibling.
+const ALONE_INTERVAL: Duration = Duration::from_secs(10);
 /// How long another peer has to report its height.
 const TIMEOUT: Duration = Duration::from_secs(1);
 /// How long the peer has to reach that height.
@@ -77,6 +79,10 @@ pub(crate) async fn require(peer: &Peer, channel: &str, chaincode: &str) -> Resu
 pub(crate) async fn monitor(peer: Arc<Peer>, channel: Arc<Channel>) {
     let mut last = Comparison::Current;
     loop {
+        // Without a sibling, a call's own comparison takes no time.
+        while siblings(&peer, &channel).is_empty() {
+            sleep(ALONE_INTERVAL).await;
+        }
         let before = channel.ledger().height();
         sleep(INTERVAL).await;
         let advanced = channel.ledger().height() > before;
@@ -98,10 +104,9 @@ pub(crate) async fn monitor(peer: Arc<Peer>, channel: Arc<Channel>) {
 
 /// Compares the ledger with those of the siblings, and confirms it if it is current.
 async fn compare(peer: &Peer, channel: &Channel) -> Comparison {
-    let others = peer.remote_peers().of_channel(&channel.bundle());
-    let siblings = others.iter().filter(|it| it.node.msp_id == peer.config().signer.msp_id());
+    let siblings = siblings(peer, channel);
     let mut answers =
-        FuturesUnordered::from_iter(siblings.map(|it| sibling_height(peer, channel, it)));
+        FuturesUnordered::from_iter(siblings.iter().map(|it| sibling_height(peer, channel, it)));
     let mut result = if answers.is_empty() { Comparison::Current } else { Comparison::NoAnswer };
     while let Some(answer) = answers.next().await {
         let Some(target) = answer else { continue };
@@ -114,6 +119,12 @@ async fn compare(peer: &Peer, channel: &Channel) -> Comparison {
         channel.readiness().confirm();
     }
     result
+}
+
+fn siblings(peer: &Peer, channel: &Channel) -> Vec<Arc<RemotePeer>> {
+    let others = peer.remote_peers().of_channel(&channel.bundle());
+    let own = peer.config().signer.msp_id();
+    others.iter().filter(|other| other.node.msp_id == own).cloned().collect()
 }
 
 /// After a partition, TCP's backoff can stall the old connection for seconds. A peer that is not ready therefore opens a new one.

@@ -85,19 +85,6 @@ pub(crate) async fn lacks(session: &Session, node: &NodeEntry, channel: &str) ->
     matches!(height, Ok(Err(failure)) if refusals.contains(&failure.code()))
 }
 
-/// The orderers of `channel` that vote and have a leader.
-pub(crate) async fn voting<'a>(
-    session: &'a Session,
-    channel: &'a ChannelEntry,
-) -> Vec<&'a NodeEntry> {
-    let orderers = nodes(session, channel).into_iter().filter(|node| node.role == "orderer");
-    let asked = orderers.map(async |node| {
-        probe(session, node).await.ok()?;
-        serving_height(session, node, &channel.name).await.map(|_| node)
-    });
-    join_all(asked).await.into_iter().flatten().collect()
-}
-
 /// In words that too few orderers of `channel` answer, and who does not; nothing if enough do.
 pub async fn lack_of_orderers(session: &Session, channel: &ChannelEntry) -> Option<String> {
     let (missing, all) = (missing_orderers(session, channel).await, channel.orderers.len());

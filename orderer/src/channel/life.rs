@@ -174,7 +174,7 @@ impl Life {
             reports: reported,
             inputs: &mut self.inputs,
         })?;
-        let flushing = tokio::spawn(flush(Arc::clone(shared)));
+        let flushing = tokio::spawn(flush(Arc::clone(shared), self.host.ticker(PINS_INTERVAL)));
         let end = owner.run().await;
         flushing.abort();
         shared.greeting.end();
@@ -218,9 +218,12 @@ pub(super) fn is_proven(restored: &Restored) -> bool {
 }
 
 /// Makes durable what is noted of the other consenters, now and then.
-async fn flush(shared: Arc<Shared>) {
+async fn flush(shared: Arc<Shared>, mut ticker: tokio::time::Interval) {
     loop {
-        tokio::time::sleep(PINS_INTERVAL).await;
+        ticker.tick().await;
+        if !shared.pins.may_have_changed() {
+            continue;
+        }
         let this = Arc::clone(&shared);
         let flushed = tokio::task::spawn_blocking(move || this.pins.flush()).await;
         if let Ok(Err(error)) = flushed {

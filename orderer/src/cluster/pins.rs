@@ -124,6 +124,11 @@ impl Pins {
         if known.changed { self.write(&mut known) } else { Ok(()) }
     }
 
+    /// Whether [`Self::flush`] may have something to write. This never waits for the disk.
+    pub(crate) fn may_have_changed(&self) -> bool {
+        self.known.try_lock().is_none_or(|known| known.changed)
+    }
+
     fn write(&self, known: &mut Known) -> Result<(), Error> {
         let text = serde_json::to_vec_pretty(&known.pins).map_err(|error| Error::Pins {
             file: self.folder.path().join(FILE).display().to_string(),

@@ -139,8 +139,8 @@ impl Inner {
         }
         let mut batch = WriteBatch::default();
         note.remove(&mut batch);
-        // Not synced: a note that a crash brings back is ended by the next sweep.
-        Ok(self.store.db.write(batch)?)
+        // A note that a crash brings back is ended by the next sweep.
+        self.store.write_lazily(batch)
     }
 
     /// Ends the notes of committed versions, and removes the wraps of those whose time is over.

@@ -8,6 +8,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use futures::StreamExt;
+use futures::future::join_all;
 
 use super::Liveness;
 use crate::admin::member_status;
@@ -60,10 +61,9 @@ pub(in crate::node) async fn watch(
 async fn ordered_heights(session: &Session, channels: Vec<String>) -> BTreeMap<String, u64> {
     let ask = async |channel: String| {
         let entry = session.file().channel(Some(&channel)).ok()?;
-        let mut heights = Vec::new();
-        for orderer in member_status::voting(session, entry).await {
-            heights.extend(member_status::height(session, orderer, &channel).await);
-        }
+        let orderers = entry.orderers.iter().filter_map(|name| session.file().node(name).ok());
+        let asked = orderers.map(|node| member_status::serving_height(session, node, &channel));
+        let mut heights = Vec::from_iter(join_all(asked).await.into_iter().flatten());
         heights.sort_unstable();
         let majority = entry.orderers.len() / 2 + 1;
         let height = *heights.get(heights.len().checked_sub(majority)?)?;

@@ -48,7 +48,7 @@ pub(super) async fn add(step: &Add, output: Output) -> Outcome<()> {
     let session = step.caller.open()?;
     let named = step.patient.as_deref().map(|name| Wallet::id_of(&session, name)).transpose()?;
     let (person, found) = step.caller.look_up(&session, named.as_ref(), None).await?;
-    let patient = patient(step, &session, &person)?;
+    let patient = named.map_or_else(|| own_id(step, &session, &person), Ok)?;
     if let Some(id) = &id {
         Box::pin(refuse_used_id(&person, &patient, id)).await?;
     }
@@ -111,16 +111,14 @@ async fn refuse_used_id(person: &Person, patient: &Id, id: &Id) -> Outcome<()> {
     Ok(())
 }
 
-fn patient(step: &Add, session: &Session, person: &Person) -> Outcome<Id> {
-    match &step.patient {
-        Some(name) => Wallet::id_of(session, name),
-        None if step.caller.role(session)? == Some(Role::Patient) => Ok(person.id().clone()),
-        None => {
-            let user = &step.caller.user;
-            let cause = format!("{user} is not a patient, so the record's patient must be named");
-            Err(Failure::new(Code::Argument, cause).hint("name the patient: `--patient NAME`"))
-        }
+/// Only a patient can leave out `--patient`.
+fn own_id(step: &Add, session: &Session, person: &Person) -> Outcome<Id> {
+    if step.caller.role(session)? == Some(Role::Patient) {
+        return Ok(person.id().clone());
     }
+    let user = &step.caller.user;
+    let cause = format!("{user} is not a patient, so the record's patient must be named");
+    Err(Failure::new(Code::Argument, cause).hint("name the patient: `--patient NAME`"))
 }
 
 /// A large file is judged by its start, because it must not be held in memory.
