@@ -8,6 +8,7 @@ mod many_records;
 mod old_ledger;
 mod organisations;
 mod overload;
+mod polls;
 mod repair_idle;
 mod silent_node;
 mod spent;
@@ -20,6 +21,12 @@ pub(super) const CHECKS: &[Check] = &[
         group: "growth",
         goal: "Each everyday command, and an idle minute, stays within its limits of calls, transactions, syncs and stored bytes",
         work: |context| Box::pin(counts::check(context)),
+    },
+    Check {
+        name: polls::NAME,
+        group: "growth",
+        goal: "With 24 hospitals, a clinician's poll and an idle host cost at most 1.5 times what they cost with 4",
+        work: |context| Box::pin(polls::check(context)),
     },
     Check {
         name: silent_node::NAME,

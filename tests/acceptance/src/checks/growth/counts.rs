@@ -30,7 +30,7 @@ const COMMANDS: [(&str, &str, Cost); 8] = [
     (
         "register",
         "identity register NAME --organisation HospitalA --role patient",
-        limits(24, 3, 50, 20),
+        limits(24, 2, 50, 20),
     ),
 ];
 const IDLE_MAX: Idle = Idle { signed_requests: 850, raft_messages: 3_600, syncs: 0 };

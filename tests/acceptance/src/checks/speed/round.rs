@@ -1,6 +1,5 @@
-//! One measurement, on a new network of three orderers and two endorsing peers. The health workload has four hospitals with home channels.
+//! One measurement, on a new network of three orderers and two endorsing peers. The care workload has four hospitals with home channels.
 
-use std::path::Path;
 use std::time::Duration;
 
 use carecord::codes::Code;
@@ -15,15 +14,12 @@ use crate::program::{Program, Started};
 use crate::trial::{BENCH, CHANNEL, Trial};
 
 pub(super) const PATIENCE: Duration = Duration::from_secs(120);
-/// Setting up the health workload takes most of it.
+/// Setting up the care workload takes most of it.
 const RUN_TIMEOUT: Duration = Duration::from_secs(1_200);
 const SECONDS: usize = 10;
 const HOSPITALS: usize = 4;
 const PATIENTS: usize = 1_000;
-/// Both sides make the same number of health calls, so that their storage can be compared.
-const HEALTH_CALLS: usize = 10_000;
 const KEYS: usize = 10_000;
-const BUILT_IN_KEYS: usize = 100_000;
 /// The time between two measurements of memory.
 const SAMPLE: Duration = Duration::from_secs(2);
 const MIB: f64 = (1 << 20) as f64;
@@ -32,11 +28,7 @@ const MIB: f64 = (1 << 20) as f64;
 pub(super) enum Load {
     /// By so many callers, who retry at once after a refusal.
     Writes(usize),
-    /// To a built-in chaincode.
-    Queries,
-    Health,
-    /// On two organisations without home channels.
-    HealthOnMain,
+    Care,
     /// This and the next two use Fabric's standard calls, from a connection profile.
     StandardWrites,
     ServiceWrites,
@@ -56,7 +48,7 @@ pub(super) struct Report {
 #[derive(Serialize)]
 pub(super) struct Round {
     pub(super) report: Report,
-    /// Everything in the stopped nodes' data directories, divided by the valid transactions in the chain or by the health calls.
+    /// Everything in the stopped nodes' data directories, divided by the valid transactions of the main channel.
     pub(super) bytes_per_tx: f64,
     /// The proportional set size of all nodes.
     pub(super) idle_mib: f64,
@@ -75,14 +67,7 @@ impl Report {
         let has_synced = syncs.into_iter().flatten().any(|(_, count)| count.as_u64() > Some(0));
         let is_sound = match load {
             Load::Writes(_) => has_synced && committed > 0 && new_in_chain == committed,
-            Load::HealthOnMain => {
-                let told = self.count("told");
-                has_synced
-                    && self.errors == 0
-                    && [self.count("transactions"), self.count("audit_entries")] == [told; 2]
-                    && self.count("refused") * 11 > committed
-                    && self.count("first_reads") > 0
-            }
+            Load::Care => has_synced,
             _ => true,
         };
         if is_sound {
@@ -96,20 +81,16 @@ impl Report {
 }
 
 impl Round {
-    /// A further figure of the report. One that is missing meets no bound.
+    /// A further figure of the report.
     pub(super) fn figure(&self, name: &str) -> f64 {
         self.report.details.get(name).and_then(Value::as_f64).unwrap_or(f64::NAN)
     }
 
-    /// `program` runs the nodes. It also runs the health workload, whose client is a part of the product. For the other loads
-    /// both sides get today's client.
-    pub(super) async fn run(context: &Context, program: &Path, load: Load) -> Outcome<Self> {
-        let side = Context { binary: program.to_owned(), ..context.clone() };
+    pub(super) async fn run(context: &Context, load: Load) -> Outcome<Self> {
         let nodes = match load {
-            Load::Health => Box::pin(with_homes(&side, "speed", HOSPITALS)).await?,
-            _ => Box::pin(Trial::up(&side, "speed", BENCH)).await?,
+            Load::Care => Box::pin(with_homes(context, "speed", HOSPITALS)).await?,
+            _ => Box::pin(Trial::up(context, "speed", BENCH)).await?,
         };
-        let client = Trial::adopt(if load == Load::Health { &side } else { context }, nodes.dir())?;
         let _service = match load {
             Load::ServiceWrites | Load::ServiceQueries => {
                 Some(start_service(context, &nodes).await?)
@@ -122,21 +103,16 @@ impl Round {
         };
         tokio::time::sleep(SAMPLE).await;
         let (idle, mut loaded) = (nodes.pss_bytes()?, 0);
-        let mut running = Box::pin(load.apply(context, &client));
+        let mut running = Box::pin(load.apply(context, &nodes));
         let report = loop {
             match tokio::time::timeout(SAMPLE, &mut running).await {
                 Ok(report) => break report?,
                 Err(_) => loaded = nodes.pss_bytes()?.max(loaded),
             }
         };
-        let transactions = match load {
-            Load::Health => health_calls(context) as u64,
-            _ => bench::valid_in_chain(&nodes, context).await?,
-        };
-        if program == context.binary {
-            nodes.agreed().await?;
-            report.check_counts(load, transactions - valid_before)?;
-        }
+        let transactions = bench::valid_in_chain(&nodes, context).await?;
+        nodes.agreed().await?;
+        report.check_counts(load, transactions - valid_before)?;
         nodes.run(&["network", "down"], PATIENCE).await?;
         let bytes: u64 =
             nodes.nodes().iter().map(|it| carecord::bench::stored_bytes(&it.data_dir)).sum();
@@ -163,9 +139,6 @@ impl Load {
                 .args([own.join("users/client-a@hospital-a.carecord.test/msp")]);
         }
         let out = command.succeed(RUN_TIMEOUT).await?.out;
-        if self == Self::Health && !is_on_home_channels(&out) {
-            return Err(Failure::new(Code::Short, "the workload did not run on home channels"));
-        }
         serde_json::from_str(&out)
             .map_err(|error| Failure::new(Code::Short, format!("report of bench: {error}")))
     }
@@ -181,33 +154,13 @@ impl Load {
                 "evaluate --seconds {SECONDS} --in-flight 64 --keys {} --chaincode assets --function Read --write-function Create",
                 context.scaled(KEYS, 100)
             ),
-            Self::Queries => format!(
-                "evaluate --seconds {SECONDS} --in-flight 64 --keys {}",
-                context.scaled(BUILT_IN_KEYS, 1_000)
-            ),
-            Self::HealthOnMain => format!(
-                "health --in-flight 160 --patients {} --seconds {}",
-                context.scaled(PATIENTS, 50),
-                context.scaled(3 * SECONDS, 5)
-            ),
-            Self::Health => format!(
-                "health --in-flight 160 --patients {} --calls {}",
+            Self::Care => format!(
+                "care --in-flight 64 --patients {} --seconds {}",
                 context.scaled(PATIENTS, 200),
-                health_calls(context)
+                context.scaled(3 * SECONDS, 5)
             ),
         }
     }
-}
-
-/// Whether the home channels' blocks have every audit entry of a health run.
-fn is_on_home_channels(report: &str) -> bool {
-    let report: Value = serde_json::from_str(report).unwrap_or_default();
-    let entries = |of: &str| report["homes"]["workload"][of]["audit_entries"].as_u64();
-    entries("homes") > Some(0) && entries("main") == Some(0)
-}
-
-fn health_calls(context: &Context) -> usize {
-    context.scaled(HEALTH_CALLS, 500)
 }
 
 /// Deploys the chaincode template, whose `Create` reads one key and writes it.
