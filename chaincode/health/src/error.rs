@@ -133,7 +133,7 @@ pub const BUDGET: &ErrorCode = &ErrorCode::new(
 pub const PROOF: &ErrorCode = &ErrorCode::new(
     "CR-CC-070",
     Class::ProofInvalid,
-    "sign the statement of the documentation with the key of the calling certificate",
+    "sign the statement of the documentation with the certificate key of the person who must sign it",
 );
 /// A value is not what the ledger has the commitment of, or does not show what it is said to show.
 pub const OPENING: &ErrorCode = &ErrorCode::new(

@@ -18,7 +18,7 @@ use crate::model::{DataKey, Record, Subject};
 use crate::page::{self, Page};
 use crate::record_limits::TAGS_MAX;
 use crate::vocabulary::{Decision, Effect, Purpose, Role, Verb};
-use crate::{account, error, identity, keepers, office, person, state_keys};
+use crate::{account, circle, error, identity, keepers, office, person, state_keys};
 
 json_object! {
     /// Somebody to whom a data key is to be wrapped; their key is to be checked with [`crate::keys::verify`].
@@ -44,7 +44,18 @@ pub(crate) fn recipients(
     if draft.tags.is_empty() && author.role == Role::Practitioner {
         billed.tags.extend(claim_tags(context)?);
     }
-    readers(context, owner, &author, &draft, &billed)
+    let patient = owner.id.clone();
+    let recipients = readers(context, owner, &author, &draft, &billed)?;
+    // Another author's client, or their records office, can deliver the patient's key later. In a circle, only an insurer may need one.
+    let is_unreadable = match author.id == patient {
+        true => recipients.iter().all(|recipient| recipient.subject != patient),
+        false => recipients.is_empty(),
+    };
+    if is_unreadable && circle::parent(context.channel_id()).is_none() {
+        let reason = "the patient has no encryption key, and could never open the record: they must register one first";
+        return Err(error::STATE.because(reason));
+    }
+    Ok(recipients)
 }
 
 /// The author, the patient and the facts of a record that the caller may add.

@@ -344,7 +344,7 @@ declare! {
         roles: [Patient, Practitioner],
         route: Patient(at(0, "")),
         audit: Query,
-        errors: [DUPLICATE, PERSON, ABSENT, LIMIT, codes::VALUE],
+        errors: [DUPLICATE, PERSON, ABSENT, STATE, LIMIT, codes::VALUE],
     }
 
     evaluate CustodiansFor(patientId, tags, recordId) => lists::custodians_for {
@@ -368,7 +368,7 @@ declare! {
         roles: [Patient, Practitioner],
         route: Patient(at(0, "")),
         audit: Query,
-        errors: [DUPLICATE, PERSON, ABSENT, LIMIT, codes::VALUE],
+        errors: [DUPLICATE, PERSON, ABSENT, STATE, LIMIT, codes::VALUE],
     }
 
     evaluate AudienceOf(recordId) => key_audience::of_record {

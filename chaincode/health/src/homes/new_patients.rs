@@ -66,16 +66,9 @@ pub(crate) fn register_many(
 ) -> Result<(), ContractError> {
     let hospital = Hospital::of_caller(context)?;
     let public_keys = distinct_keys(&patients)?;
-    for (patient, public_key) in patients.iter().zip(public_keys) {
-        let registration = patient.registration.clone();
-        // Checked on both channels, so that a faulty call leaves nothing behind on the first.
-        let key = identity::key::signed_by(context, &patient.id, None, registration, &public_key)?;
-        if context.channel_id() == hospital.channel {
-            hospital.prepare(context, &patient.id)?;
-        } else {
-            let subject = hospital.enter(context, &patient.id, key.signer.clone())?;
-            identity::key::store(context, subject, key)?;
-        }
+    for (index, (patient, public_key)) in patients.iter().zip(public_keys).enumerate() {
+        let registered = hospital.register_with_key(context, patient, &public_key);
+        registered.map_err(|refusal| refusal.at(format!("/patients/{index}")))?;
     }
     // A transaction has one event, and everybody whom it names can read it. So several patients get none.
     match patients.as_slice() {
@@ -115,6 +108,22 @@ impl Hospital {
             return Err(error::STATE.because("the caller's hospital has no open home channel"));
         }
         Ok(Self { msp, channel })
+    }
+
+    fn register_with_key(
+        &self,
+        context: &mut Context<'_>,
+        patient: &NewPatient,
+        public_key: &[u8],
+    ) -> Result<(), ContractError> {
+        let registration = patient.registration.clone();
+        // Checked on both channels, so that a faulty call leaves nothing behind on the first.
+        let key = identity::key::signed_by(context, &patient.id, None, registration, public_key)?;
+        if context.channel_id() == self.channel {
+            return self.prepare(context, &patient.id);
+        }
+        let subject = self.enter(context, &patient.id, key.signer.clone())?;
+        identity::key::store(context, subject, key)
     }
 
     /// On the home channel: creates the patient's keys that cannot change without the hospital. Whatever they held before the

@@ -78,8 +78,22 @@ fn one_faulty_patient_refuses_them_all() {
         switch(&mut town);
     }
     switch(&mut town);
-    let taken_key = json!([entry(&Person { id: random_id(), ..known })]).to_string();
-    town.refused(&admin, &[REGISTER, &taken_key], TAKEN.id);
+    let taken_key = json!([entry(&good), entry(&Person { id: random_id(), ..known })]).to_string();
+    town.refused(&admin, &[REGISTER, &taken_key], "CR-CC-040 ALREADY_EXISTS at /patients/1");
     let without_home = town.admin_b.clone();
     town.refused(&without_home, &[REGISTER, &json!([entry(&good)]).to_string()], STATE.id);
+}
+
+#[test]
+fn a_patient_without_an_encryption_key_cannot_begin_a_record() {
+    let Home { mut town, .. } = Home::new();
+    let (admin, patient) = (town.admin_a.clone(), newcomer());
+    let hash = patient.identity.caller().key_hash.clone();
+    for _ in ["home", "main"] {
+        let _: Value = town.ok(&admin, &["homes:RegisterPatient", &patient.id, &hash]);
+        switch(&mut town);
+    }
+    let record = random_id();
+    town.refused(&patient.identity, &["consent:Recipients", &patient.id, "[]"], STATE.id);
+    town.refused(&patient.identity, &["consent:AudienceFor", &patient.id, "[]", &record], STATE.id);
 }
