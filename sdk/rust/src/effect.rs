@@ -14,7 +14,7 @@ use serde::Serialize;
 use crate::Error;
 
 /// How often an idempotent step is tried while its failure is transient, and the pause between two tries.
-const STEP_TRIES: u32 = 8;
+pub(crate) const STEP_TRIES: u32 = 8;
 const STEP_PAUSE: Duration = Duration::from_millis(100);
 
 tokio::task_local! {

@@ -227,6 +227,12 @@ impl Error {
                 self.missing_homes().is_empty()
                     && (status.code() == tonic::Code::Unavailable || is_broken(status))
             }
+            _ => self.is_conflict(),
+        }
+    }
+
+    pub(crate) fn is_conflict(&self) -> bool {
+        match self.underlying() {
             Self::Commit { code, cause, .. } => is_conflict(*code, cause.as_deref()),
             _ => false,
         }

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::SeqCst};
+use std::sync::{Arc, Mutex};
 use std::task::{Context, Poll};
 
 use carecord::session::Session;
@@ -32,8 +32,9 @@ struct Counts {
     /// How many requests arrive. The answer to the last one is lost.
     arriving: AtomicUsize,
     has_submitted: AtomicBool,
-    /// Requests to the vaults that follow a transaction wait while this is locked for writing.
-    vaults: RwLock<()>,
+    /// From the first `Submit` on, requests wait while this is locked for writing, if their path contains `held_path`.
+    held: RwLock<()>,
+    held_path: Mutex<&'static str>,
     is_waiting: Notify,
 }
 
@@ -78,15 +79,17 @@ impl Line {
         self.counts.arriving.store(number, SeqCst);
     }
 
-    /// Runs `access`, and holds the vault requests after its transaction back until `between` has run.
+    /// Runs `access`, and holds the requests with `path` back from its first `Submit` on, until `between` has run.
     pub(super) async fn overtaking<T>(
         &self,
+        path: &'static str,
         access: impl Future<Output = T>,
         between: impl Future<Output = ()>,
     ) -> T {
         self.cut_at(usize::MAX);
         self.counts.has_submitted.store(false, SeqCst);
-        let held = self.counts.vaults.write().await;
+        *self.counts.held_path.lock().unwrap() = path;
+        let held = self.counts.held.write().await;
         let is_waiting = self.counts.is_waiting.notified();
         let overtake = async {
             is_waiting.await;
@@ -94,7 +97,7 @@ impl Line {
         };
         let mut access = std::pin::pin!(access);
         tokio::select! {
-            _ = &mut access => panic!("the access has ended without the vaults"),
+            _ = &mut access => panic!("the access has ended without such a request"),
             () = overtake => drop(held),
         }
         access.await
@@ -121,9 +124,10 @@ impl Service<Request<Body>> for Proxy {
         Box::pin(async move {
             let path = request.uri().path();
             counts.has_submitted.fetch_or(path.ends_with("/Submit"), SeqCst);
-            if path.contains("Vault/") && counts.has_submitted.load(SeqCst) {
+            let held_path = *counts.held_path.lock().unwrap();
+            if path.contains(held_path) && counts.has_submitted.load(SeqCst) {
                 counts.is_waiting.notify_waiters();
-                drop(counts.vaults.read().await);
+                drop(counts.held.read().await);
             }
             if number <= arriving {
                 std::future::poll_fn(|context| peer.poll_ready(context)).await.unwrap();

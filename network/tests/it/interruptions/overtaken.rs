@@ -1,4 +1,4 @@
-//! A revocation that is committed between an access and its requests to the vaults.
+//! A revocation that is committed during an access: before its transaction, or before its requests to the vaults.
 
 use std::io::Cursor;
 
@@ -32,14 +32,18 @@ async fn story(session: &Session) {
     let another_grant = async || patient.grant(other.id(), purpose, until, None).await.unwrap();
     let open = || Box::pin(visitor.cut.open_record(&record.id, purpose));
 
-    let opened = visitor.line.overtaking(open(), revoke(another_grant().await, &other)).await;
-    assert_eq!(opened.unwrap().content, b"first");
-
     let records = [record.clone()];
-    let cards = Box::pin(visitor.cut.cards(&records, purpose));
-    let cards = visitor.line.overtaking(cards, revoke(another_grant().await, &other)).await;
-    assert_eq!(cards.unwrap().get(&record.id), Some(&card));
+    for path in ["/Submit", "Vault/"] {
+        let between = revoke(another_grant().await, &other);
+        let opened = visitor.line.overtaking(path, open(), between).await;
+        assert_eq!(opened.unwrap().content, b"first", "{path}");
 
-    let denied = visitor.line.overtaking(open(), revoke(permit, &visitor.me)).await;
+        let between = revoke(another_grant().await, &other);
+        let cards = Box::pin(visitor.cut.cards(&records, purpose));
+        let cards = visitor.line.overtaking(path, cards, between).await;
+        assert_eq!(cards.unwrap().get(&record.id), Some(&card), "{path}");
+    }
+
+    let denied = visitor.line.overtaking("Vault/", open(), revoke(permit, &visitor.me)).await;
     assert!(matches!(denied, Err(Error::Denied { .. })), "{denied:?}");
 }

@@ -224,11 +224,18 @@ impl Person {
     /// Submits a call, and also returns the transaction's id, which the vaults ask for.
     async fn submit_noted<T>(&self, call: Call<T>) -> Result<(T, String), Error> {
         let connect = |there: &Contract| self.with_contract(there.clone()).connect_to_holders();
-        let transaction =
-            self.contract.endorse_after(call.proposal(&self.contract), &connect).await?;
-        let result = call.decode(transaction.result())?;
-        let commit = transaction.commit().await?;
-        Ok((result, commit.tx_id().to_owned()))
+        let mut tries = 0;
+        loop {
+            tries += 1;
+            let transaction =
+                self.contract.endorse_after(call.proposal(&self.contract), &connect).await?;
+            let result = call.decode(transaction.result())?;
+            match transaction.commit().await {
+                // An access conflicts with any revocation of its patient, and has then changed nothing.
+                Err(error) if error.is_conflict() && tries < crate::effect::STEP_TRIES => {}
+                commit => return Ok((result, commit?.tx_id().to_owned())),
+            }
+        }
     }
 }
 
