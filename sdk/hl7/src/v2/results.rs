@@ -38,6 +38,9 @@ struct Order<'a> {
 
 pub(super) fn fold(events: &[Event<'_>], visits: &Visits, gaps: &mut BTreeSet<Gap>) -> Results {
     let with_results = events.iter().filter(|event| matches!(event.kind.as_str(), "ORU" | "ADT"));
+    if with_results.clone().any(report::has_bare_cancellation) {
+        gaps.insert(Gap::new("Observation", "an order was cancelled without naming its test"));
+    }
     let mut reports = Vec::from_iter(with_results.flat_map(report::all));
     reports.sort_by_key(|report| report.issued.or(report.event.rank));
     let mut orders = BTreeMap::<String, Vec<Order<'_>>>::new();

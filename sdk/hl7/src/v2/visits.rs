@@ -46,7 +46,20 @@ impl Visits {
         encounter.map(fhir::reference_to).unwrap_or_default()
     }
 
-    pub(super) fn resources(self) -> impl Iterator<Item = Value> {
+    pub(super) fn resources(mut self) -> impl Iterator<Item = Value> {
+        for (number, encounter) in &self.encounters {
+            let diagnoses =
+                self.diagnoses.get_mut(number).into_iter().flat_map(BTreeMap::values_mut);
+            for condition in diagnoses {
+                if encounter["status"] == "entered-in-error" {
+                    condition["verificationStatus"] =
+                        term("condition-ver-status", "entered-in-error");
+                } else if encounter["status"] == "cancelled" {
+                    // The patient may have it all the same.
+                    add_note(condition, "The visit of this diagnosis was cancelled.");
+                }
+            }
+        }
         self.encounters
             .into_values()
             .chain(self.diagnoses.into_values().flat_map(BTreeMap::into_values))

@@ -287,3 +287,30 @@ fn the_acknowledgement_echoes_the_control_id_in_the_mode_that_was_asked_for() {
         }
     }
 }
+
+#[test]
+fn an_order_that_only_its_orc_segment_cancels_is_not_left_pending() {
+    let first = potassium(7, "7.2", "P");
+    let then = |segments: &[&str]| chart(&[first.clone(), message("ORU^R01", 8, segments)]);
+    let obr = "OBR|1||A1|P^Panel|||202603010600";
+    for orc in ["ORC|OC||A1", "ORC|CR||A1", "ORC|SC||A1||CA"] {
+        assert_eq!(results(&then(&[PID, orc, obr])), ["cancelled"], "{orc}");
+        assert_eq!(gaps(&then(&[PID, orc])), ["Observation"], "{orc}");
+    }
+    assert_eq!(results(&then(&[PID, "ORC|RE||A1", obr])), ["preliminary 7.2"]);
+    let still_final = format!("{obr}{}F", "|".repeat(18));
+    assert_eq!(results(&then(&[PID, "ORC|OC||A1", &still_final])), ["preliminary 7.2"]);
+}
+
+#[test]
+fn a_diagnosis_follows_the_cancellation_or_deletion_of_its_visit() {
+    let pv1 = format!("PV1||I{}V1", "|".repeat(17));
+    let admitted = message("ADT^A01", 7, &[PID, &pv1, "DG1|1||I21^Infarction||||F"]);
+    let after = |kind: &str| {
+        let chart = chart(&[admitted.clone(), message(kind, 8, &[PID, &pv1])]);
+        lines(&chart, "Condition", &["/verificationStatus/coding/0/code", "/note/0/text"])
+    };
+    assert_eq!(after("ADT^A08"), [""]);
+    assert_eq!(after("ADT^A11"), ["The visit of this diagnosis was cancelled."]);
+    assert_eq!(after("ADT^A23"), ["entered-in-error"]);
+}

@@ -20,6 +20,27 @@ pub(super) struct Report<'a> {
     pub(super) specimen: String,
     pub(super) versions: Vec<Version<'a>>,
     comments: Vec<String>,
+    /// Whether the ORC segment before it says that the order is cancelled.
+    is_order_cancelled: bool,
+}
+
+/// By its order control in ORC-1, or its order status in ORC-5.
+fn cancels(orc: &Segment) -> bool {
+    matches!(orc.get(1).as_str(), "CA" | "CR" | "OC") || orc.get(5) == "CA"
+}
+
+/// Whether an ORC segment cancels an order, and no OBR segment says which test that is.
+pub(super) fn has_bare_cancellation(event: &Event<'_>) -> bool {
+    let mut is_pending = false;
+    for segment in event.body {
+        match segment.name() {
+            "ORC" if is_pending => return true,
+            "ORC" => is_pending = cancels(segment),
+            "OBR" => is_pending = false,
+            _ => {}
+        }
+    }
+    is_pending
 }
 
 pub(super) fn all<'a>(event: &'a Event<'a>) -> Vec<Report<'a>> {
@@ -66,6 +87,7 @@ impl<'a> Report<'a> {
                 .unwrap_or_default(),
             versions: Vec::new(),
             comments: Vec::new(),
+            is_order_cancelled: orc.is_some_and(cancels),
         }
     }
 
@@ -137,6 +159,7 @@ impl<'a> Report<'a> {
             "F" => "final",
             "C" | "M" => "corrected",
             "X" => "cancelled",
+            "" if self.is_order_cancelled => "cancelled",
             _ => "unknown",
         }
     }
