@@ -2,11 +2,12 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { Portal, utf8 } from "../../sdk/javascript/src/index.js";
+import { all, Portal, randomId, utf8 } from "../../sdk/javascript/src/index.js";
 import { fromFolder } from "../../sdk/javascript/src/node/index.js";
 import { network } from "../../sdk/javascript/test/network.js";
 import "./fake-browser.js";
 
+const { endedByLink } = await import("../web/app/feed/linked.js");
 const { healthIn } = await import("../web/app/health/load.js");
 const { Session } = await import("../web/app/user.js");
 
@@ -46,4 +47,13 @@ test("the patient and a clinician who may only read both recognise her earlier a
   const doctor = await sessionOf("doctor-b", "practitioner");
   const { records } = await healthIn(doctor, patient.id, await doctor.readableOf(patient.id));
   assert.match(doctor.authorOf(records[0]), /Earlier account of the patient/);
+});
+
+test("after the link, Home says that no hospital can add results until she connects one", async () => {
+  const patient = await sessionOf("kept", "patient");
+  const items = async () =>
+    (await endedByLink(patient, await all(patient.contracts.consent.listMine))).map(({ id }) => id);
+  assert.deepEqual(await items(), ["linked hospital"]);
+  await patient.contracts.records.grantWrite(randomId(), "HospitalAMSP");
+  assert.deepEqual(await items(), []);
 });
