@@ -95,7 +95,8 @@ pub(super) enum Bench {
     /// Measure complete operations of care, with encryption and vaults.
     ///
     /// Of 20 operations, 10 open a record, 4 store one of 4 KiB, 4 list a chart with its titles, 1 grants access and 1
-    /// revokes it. The benchmark registers its own users, and uses the network's home channels.
+    /// revokes it. The benchmark uses the network's home channels. It registers its own users, who stay on the ledger for
+    /// good, so run it on a test network.
     Care {
         #[command(flatten)]
         load: Load,
@@ -270,8 +271,14 @@ fn people(report: &Report, has_costs: bool) -> String {
     ];
     let unit = if report.kind == bench::CARE { "operation" } else { "transaction" };
     let costs = [
-        ["CPU".to_owned(), format!("{:.2} ms per {unit}", report.cpu_ms_per_tx)],
-        ["disk".to_owned(), format!("{:.0} bytes per {unit}", report.disk_bytes_per_tx)],
+        [
+            "CPU".to_owned(),
+            format!("{:.2} ms per {unit}, in all nodes and the client", report.cpu_ms_per_tx),
+        ],
+        [
+            "disk".to_owned(),
+            format!("{:.0} bytes per {unit}, on all nodes", report.disk_bytes_per_tx),
+        ],
         [
             "share of limit".to_owned(),
             format!(
@@ -280,7 +287,9 @@ fn people(report: &Report, has_costs: bool) -> String {
             ),
         ],
     ];
-    let rows = rows.into_iter().chain(costs.into_iter().filter(|_| has_costs));
+    // The model of the last row is one of plain writes.
+    let shown = if report.kind == bench::CARE { costs.len() - 1 } else { costs.len() };
+    let rows = rows.into_iter().chain(costs.into_iter().take(shown).filter(|_| has_costs));
     let rows = rows.chain([["errors".to_owned(), report.errors.to_string()]]);
     let errors: String =
         report.error_kinds.iter().map(|(kind, times)| format!("\n  {times} × {kind}")).collect();

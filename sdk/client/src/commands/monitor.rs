@@ -191,6 +191,7 @@ async fn accept(me: &Acting, step: Accept) -> Outcome<()> {
     if let Some(minutes) = step.batch_minutes {
         let limit = || calls::telemetry::limit_batches(&id, minutes * MINUTE_MS);
         me.change(async |person| person.call(limit()).await).await?;
+        me.note(&format!("a batch of this link can now cover up to {minutes} minutes"));
     }
     me.show("link", &link);
     Ok(())
