@@ -68,7 +68,8 @@ pub(crate) fn unrelated(
         let reason = format!("one call asks about at most {PEOPLE_MAX} people");
         return Err(codes::VALUE.because(reason).at("/permissions"));
     }
-    let main = home::parent(context.channel_id()).unwrap_or(context.channel_id()).to_owned();
+    let main =
+        home::parent(context.channel_id()).unwrap_or_else(|| context.channel_id()).to_owned();
     // Read first: a move that ends during the call must make the answer look old.
     let last_move = moves::registry::last_ended(context)?;
     let mut people = Vec::new();
