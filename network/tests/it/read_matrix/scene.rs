@@ -5,13 +5,16 @@ use std::process::Command;
 
 use carecord::session::{Session, retry};
 use carecord::state::UserEntry;
-use carecord::wallet::known_id;
+use carecord::wallet::{Wallet, key_hash, known_id};
 use carecord::{chain, people};
 use carecord_ca::{KeyKind, Person as NewPerson};
 use carecord_health::audit::Entry;
+use carecord_health::error::TAKEN;
 use carecord_health::ids::Id;
+use carecord_health::vocabulary::Role;
 use carecord_proto::protos::ChaincodeEvent;
 use carecord_sdk::events::From;
+use carecord_sdk::health::register_person;
 use futures::TryStreamExt;
 use serde_json::Value;
 
@@ -208,6 +211,9 @@ impl Scene {
             return Ok(actor);
         }
         if self.stages.iter().all(|stage| stage.grantee != name) {
+            if actor.user.role.as_deref() == Some("patient") {
+                self.register_without_key(&actor.user).await?;
+            }
             self.command(&format!("identity register {name}"))?;
         }
         let id = known_id(&actor.user).ok_or("a registered person has no id")?;
@@ -217,6 +223,17 @@ impl Scene {
             actor.is_entered = true;
         }
         Ok(Actor { id: Some(id), ..actor })
+    }
+
+    /// The patient then registers their key themselves, and so has a transaction of their own on the main channel.
+    async fn register_without_key(&self, patient: &UserEntry) -> Result<()> {
+        let registrar = self.session.file().registrar(&patient.organisation)?;
+        let contract = self.session.gateway(registrar, None)?.network(MAIN).contract("health");
+        let (wallet, key) = (Wallet::open(patient)?, key_hash(patient)?);
+        match retry(|| register_person(&contract, wallet.id(), &key, Role::Patient)).await {
+            Err(error) if !error.is_refused(TAKEN.id) => Err(error.into()),
+            _ => self.settle().await,
+        }
     }
 
     /// Reads the health events of each channel, up to those of the newest block.
