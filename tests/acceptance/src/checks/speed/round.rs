@@ -48,7 +48,7 @@ pub(super) struct Report {
 #[derive(Serialize)]
 pub(super) struct Round {
     pub(super) report: Report,
-    /// Everything in the stopped nodes' data directories, divided by the valid transactions of the main channel.
+    /// Everything in the stopped nodes' data directories, divided by the valid transactions in the chain, or by the operations of care.
     pub(super) bytes_per_tx: f64,
     /// The proportional set size of all nodes.
     pub(super) idle_mib: f64,
@@ -110,7 +110,10 @@ impl Round {
                 Err(_) => loaded = nodes.pss_bytes()?.max(loaded),
             }
         };
-        let transactions = bench::valid_in_chain(&nodes, context).await?;
+        let transactions = match load {
+            Load::Care => report.count("committed"),
+            _ => bench::valid_in_chain(&nodes, context).await?,
+        };
         nodes.agreed().await?;
         report.check_counts(load, transactions - valid_before)?;
         nodes.run(&["network", "down"], PATIENCE).await?;
